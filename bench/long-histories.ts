@@ -1,7 +1,10 @@
 /**
- * Times `lab check-history` on a million operations, from the file to the verdict. It compares the
- * result on 100 keys with Porcupine, if Go is installed. `OPERATIONS` sets another length, and `ONLY`
- * selects one model. Memory is the peak resident size, as Linux reports it.
+ * Times `lab check-history` on 20,000 operations and on a million, from the start of Node to the
+ * verdict. It compares the result on 100 keys with Porcupine, if Go is installed, and every result
+ * with the installed checkout that `BASELINE` names, if any. The programs take turns for `PAIRS`
+ * rounds, and each figure is a median. `OPERATIONS` lists other lengths, and `ONLY` selects one model.
+ * Memory is the peak resident size, as Linux reports it. A million operations should take at most
+ * 10 s and 600 MB with `kv`, and 20 s and 1024 MB with `list-append`.
  *
  * Run: npm run bench -- long-histories
  */
@@ -16,16 +19,17 @@ import {
   type SimulatedStore,
 } from '../grader/checkers/testing/stores.ts';
 import { ROOT } from '../grader/os/root.ts';
+import { median } from './parts/median.ts';
 
 const PORCUPINE = 'github.com/anishathalye/porcupine@v1.3.1';
 const LINES_PER_WRITE = 10_000;
-const { OPERATIONS = '1000000', ONLY } = process.env;
+const { OPERATIONS = '20000,1000000', PAIRS = '1', BASELINE, ONLY } = process.env;
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
 
-function writeHistory(name: string, store: SimulatedStore): string {
-  const file = join(folder, `${name}.edn`);
+function writeHistory(name: string, store: SimulatedStore, operations: number): string {
+  const file = join(folder, `${name}-${operations}.edn`);
   const lines: string[] = [];
-  for (const line of runStore(store, { operations: Number(OPERATIONS), clients: 10 }))
+  for (const line of runStore(store, { operations, clients: 10 }))
     if (lines.push(line) === LINES_PER_WRITE) appendFileSync(file, lines.splice(0).join(''));
   appendFileSync(file, lines.join(''));
   return file;
@@ -36,8 +40,7 @@ function measure(program: string, args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`${program} ended with ${status}:\n${stdout}${stderr}`);
   const [cpuUs = 0, peakKb = 0] = (stderr.trim().split('\n').at(-1) ?? '').split(' ').map(Number);
-  const cpuSeconds = cpuUs / 1e6;
-  return { cpuSeconds, text: `${cpuSeconds.toFixed(1)} s of CPU, ${Math.round(peakKb / 1024)} MB` };
+  return { cpuSeconds: cpuUs / 1e6, peakMb: Math.round(peakKb / 1024) };
 }
 
 const REPORT_USAGE = `data:text/javascript,process.on('exit', () => {
@@ -45,11 +48,11 @@ const REPORT_USAGE = `data:text/javascript,process.on('exit', () => {
   console.error(String(userCPUTime + systemCPUTime), String(maxRSS));
 })`;
 
-const checkHistory = (file: string, model: string) =>
+const checkHistory = (root: string, file: string, model: string) =>
   measure(process.execPath, [
     '--import',
     REPORT_USAGE,
-    join(ROOT, 'bin', 'lab.mjs'),
+    join(root, 'bin', 'lab.mjs'),
     'check-history',
     file,
     '--model',
@@ -65,38 +68,46 @@ function buildPorcupine(): string | undefined {
   return isBuilt ? join(folder, 'porcupine') : undefined;
 }
 
-const BENCHMARKS: Readonly<Record<string, () => void>> = {
-  kv() {
-    const file = writeHistory('kv', kvStore(100));
-    const faultlabUsage = checkHistory(file, 'kv');
-    console.log(`kv, 100 keys   ${faultlabUsage.text}   (bars 10 s, 600 MB)`);
-    const porcupine = buildPorcupine();
-    if (porcupine === undefined) {
-      console.log('Porcupine      skipped: it needs go on the PATH, and its registry');
-      return;
-    }
-    const porcupineUsage = measure(porcupine, [file]);
-    const ratio = (faultlabUsage.cpuSeconds / porcupineUsage.cpuSeconds).toFixed(2);
-    console.log(`Porcupine      ${porcupineUsage.text}; Faultlab takes ${ratio} × its CPU`);
-  },
-  'list-append'() {
-    const file = writeHistory(
-      'lists',
-      database({ write: 'append', keys: 100, isolation: 'serial' }),
-    );
-    console.log(`list-append    ${checkHistory(file, 'list-append').text}   (bars 20 s, 1024 MB)`);
-  },
-  'rw-register'() {
-    const file = writeHistory(
-      'registers',
-      database({ write: 'w', keys: 100, isolation: 'serial' }),
-    );
-    console.log(`blind writes   ${checkHistory(file, 'rw-register').text}`);
-  },
+type Usage = ReturnType<typeof measure>;
+
+/** Prints the usage of each program, and how the first one compares with it. */
+function compare(programs: readonly (readonly [name: string, run: () => Usage])[]): void {
+  const rounds = Array.from({ length: Number(PAIRS) }, () => programs.map(([, run]) => run()));
+  for (const [i, [name]] of programs.entries()) {
+    const medianOf = (pick: (usage: Usage, ours: Usage) => number) =>
+      median(rounds.map((round) => pick(round[i]!, round[0]!)));
+    const cpuSeconds = medianOf((usage) => usage.cpuSeconds).toFixed(2);
+    const peakMb = medianOf((usage) => usage.peakMb);
+    const ratio = medianOf((usage, ours) => ours.cpuSeconds / usage.cpuSeconds).toFixed(2);
+    const comparison = i === 0 ? '' : `; this checkout takes ${ratio} × its CPU`;
+    console.log(`  ${name.padEnd(15)}${cpuSeconds} s of CPU, ${peakMb} MB${comparison}`);
+  }
+}
+
+/** model → the store whose history it checks */
+const STORES: Readonly<Record<string, SimulatedStore>> = {
+  kv: kvStore(100),
+  'list-append': database({ write: 'append', keys: 100, isolation: 'serial' }),
+  'rw-register': database({ write: 'w', keys: 100, isolation: 'serial' }),
 };
 
 try {
-  for (const [model, run] of Object.entries(BENCHMARKS)) if ((ONLY ?? model) === model) run();
+  for (const [model, store] of Object.entries(STORES)) {
+    if ((ONLY ?? model) !== model) continue;
+    const porcupine = model === 'kv' ? buildPorcupine() : undefined;
+    if (model === 'kv' && porcupine === undefined)
+      console.log('Porcupine is skipped: it needs go on the PATH, and its registry');
+    for (const operations of OPERATIONS.split(',').map(Number)) {
+      console.log(`${model}, ${operations.toLocaleString('en')} operations`);
+      const file = writeHistory(model, store, operations);
+      const programs: [string, () => Usage][] = [
+        ['this checkout', () => checkHistory(ROOT, file, model)],
+      ];
+      if (BASELINE) programs.push(['baseline', () => checkHistory(BASELINE, file, model)]);
+      if (porcupine) programs.push(['Porcupine', () => measure(porcupine, [file])]);
+      compare(programs);
+    }
+  }
 } finally {
   rmSync(folder, { recursive: true });
 }

@@ -29,12 +29,15 @@ export interface ResolvedModelSpec<State, Input, Output> extends CheckerOptions,
   readonly model: Model<State, Input, Output>;
   /** @default 'linearizable' */
   readonly consistency?: 'linearizable' | 'sequential';
-  /** See {@link strategyFor}. */
+  /** The shortest history for which `unique-writes.ts` is tried. */
   readonly uniqueWritesMin?: number;
 }
 
 /** The default step limit grows with the history, so that length alone never makes it undecided. */
 const STEPS_PER_OPERATION = 50;
+
+/** The search decides shorter histories in milliseconds. */
+const UNIQUE_WRITES_MIN = 500;
 
 /** Each search step copies the set, so `longestOrder` is omitted for keys with more operations. */
 const SET_SEARCH_OPERATIONS_MAX = 500;
@@ -71,8 +74,9 @@ export function checkInvariant<Input, Output>(
 }
 
 const runLinearizabilityCheck: Checker = (history, spec) => {
-  const { stepsMax, width, onProgress } = spec;
-  const { model, ...strategy } = strategyFor(spec.model, spec.uniqueWritesMin);
+  const { stepsMax, width, onProgress, uniqueWritesMin = UNIQUE_WRITES_MIN } = spec;
+  const triesUniqueWrites = history.length >= uniqueWritesMin;
+  const { model, ...strategy } = strategyFor(spec.model, { triesUniqueWrites });
   const result = checkLinearizability(model, history, { ...strategy, stepsMax, onProgress });
   const { steps } = result;
   if (result.verdict === 'ok') {

@@ -1,7 +1,7 @@
 /** Interns the states of a model, so that a search can store and compare them as small integers. */
 import { addTo } from './lists.ts';
 import type { Model } from './model.ts';
-import { structuralKey } from './structural-equality.ts';
+import { ValueIds } from './value-ids.ts';
 
 /**
  * A model's `equals` is tried on this many of the latest states with the same hash. A state that is
@@ -15,7 +15,9 @@ export class StateTable<State> {
   readonly #equality: Equality<State>;
   readonly #states: State[] = [];
   readonly #primitiveIds = new Map<unknown, number>();
-  readonly #objectIds = new Map<string, number>();
+  readonly #objects = new ValueIds('ordered');
+  /** an id of `#objects` → the id of that state */
+  readonly #objectIds: number[] = [];
   readonly #idsByHash = new Map<unknown, number[]>();
 
   constructor(equality: Equality<State>) {
@@ -24,20 +26,21 @@ export class StateTable<State> {
 
   idOf(state: State): number {
     if (this.#equality.equals !== undefined) return this.#idByEquality(state);
-    return typeof state === 'object'
-      ? this.#intern(this.#objectIds, structuralKey(state), state)
-      : this.#intern(this.#primitiveIds, state, state);
+    if (typeof state !== 'object') return this.#idOfPrimitive(state);
+    const objectId = this.#objects.idOf(state);
+    this.#objectIds[objectId] ??= this.#states.push(state) - 1;
+    return this.#objectIds[objectId];
   }
 
   stateOf(id: number): State {
     return this.#states[id] as State;
   }
 
-  #intern<Key>(ids: Map<Key, number>, key: Key, state: State): number {
-    let id = ids.get(key);
+  #idOfPrimitive(state: State): number {
+    let id = this.#primitiveIds.get(state);
     if (id === undefined) {
       id = this.#states.push(state) - 1;
-      ids.set(key, id);
+      this.#primitiveIds.set(state, id);
     }
     return id;
   }

@@ -3,19 +3,28 @@
  * So this scans bytes, which V8 reads three times as fast as the characters of a string, and
  * interns short tokens, which repeat in every line.
  */
-import { BACKSLASH, HistoryError, isLineBreak, NEWLINE, QUOTE, RETURN, SPACE } from './parser.ts';
+import {
+  BACKSLASH,
+  CLOSE_MAP,
+  COLON,
+  COMMA,
+  END_OF_INPUT,
+  NEWLINE,
+  NON_ASCII,
+  NON_ASCII_WHITESPACE,
+  QUOTE,
+  RETURN,
+  SEMICOLON,
+  SMALL_A,
+  SMALL_Z,
+  SPACE,
+  ZERO,
+} from './char-codes.ts';
+import { HistoryError, isLineBreak } from './parser.ts';
 
 /** Thrown when a chunk ends inside a form. Preallocated, because stack traces are expensive. */
 export const INCOMPLETE = new Error('the rest of the form has yet to be read');
 
-/** Codes beyond ASCII: any other character, any other whitespace, and the end of the text. */
-const NON_ASCII = 128;
-const NON_ASCII_WHITESPACE = 129;
-export const END_OF_INPUT = 130;
-
-const COLON = 58;
-const SEMICOLON = 59;
-const ZERO = 48;
 /** A double holds every integer of this many digits. */
 const EXACT_DIGITS = 15;
 
@@ -54,7 +63,7 @@ class TokenCache {
     for (let offset = start; offset < end; offset++) {
       const code = codes[offset]!;
       combinedBits |= code;
-      if (offset - start < CACHED_LENGTH_MAX / 2) low = (low << 7) | code;
+      if (low >>> 28 === 0) low = (low << 7) | code;
       else high = (high << 7) | code;
     }
     if (combinedBits >= NON_ASCII) return text.slice(start, end);
@@ -74,6 +83,15 @@ const keywords = new TokenCache((token) => Object.keys({ [token]: true })[0]!);
 const strings = new TokenCache();
 const encoder = new TextEncoder();
 
+const WORD_BYTES = 4;
+
+/** A piece of text that is likely to come again, in a form that is quick to compare. */
+export interface Phrase {
+  readonly length: number;
+  /** Its codes, four to a word. The last word may overlap the one before it. */
+  readonly words: readonly number[];
+}
+
 export class EdnScanner {
   text = '';
   offset = 0;
@@ -82,13 +100,17 @@ export class EdnScanner {
   #isLast = true;
   /** One code per character of `text`, followed by END_OF_INPUT. */
   #codes = new Uint8Array(0);
+  #words = new DataView(this.#codes.buffer);
 
   start(text: string, { line, isLast }: { readonly line: number; readonly isLast: boolean }): void {
     this.text = text;
     this.offset = 0;
     this.line = line;
     this.#isLast = isLast;
-    if (this.#codes.length <= text.length) this.#codes = new Uint8Array(2 * text.length + 1);
+    if (this.#codes.length < text.length + WORD_BYTES) {
+      this.#codes = new Uint8Array(2 * text.length + WORD_BYTES);
+      this.#words = new DataView(this.#codes.buffer);
+    }
     const codes = this.#codes;
     const { read, written } = encoder.encodeInto(text, codes);
     const isAscii = read === text.length && written === read;
@@ -113,6 +135,28 @@ export class EdnScanner {
       } else if (code === NEWLINE || (code === RETURN && codes[offset + 1] !== NEWLINE))
         this.line++;
     }
+  }
+
+  /** The text from `start` to the offset, unless it is too short or its last token could go on. */
+  phraseSince(start: number): Phrase | undefined {
+    const length = this.offset - start;
+    if (length < WORD_BYTES || this.#codes[this.offset - 1] !== SPACE) return undefined;
+    const words: number[] = [];
+    for (let at = 0; at < length; at += WORD_BYTES)
+      words.push(this.#words.getInt32(start + Math.min(at, length - WORD_BYTES), true));
+    return { length, words };
+  }
+
+  /** Skips the phrase if it comes next. */
+  skipPhrase({ length, words }: Phrase): boolean {
+    const { offset } = this;
+    const view = this.#words;
+    const last = words.length - 1;
+    for (let i = 0; i < last; i++)
+      if (view.getInt32(offset + i * WORD_BYTES, true) !== words[i]) return false;
+    if (view.getInt32(offset + length - WORD_BYTES, true) !== words[last]) return false;
+    this.offset = offset + length;
+    return true;
   }
 
   #endOfComment(start: number): number {
@@ -155,6 +199,37 @@ export class EdnScanner {
       isEscaped = char === BACKSLASH && !isEscaped;
     }
     return this.throwUnexpectedEnd(line, 'a string is not closed by a quote');
+  }
+
+  /**
+   * A short cut for the values that most fields have: a small integer, a keyword in small letters, a
+   * string or nil. If anything else is at the offset, it reads nothing and returns undefined.
+   */
+  readPlainToken(): unknown {
+    const codes = this.#codes;
+    const start = this.offset;
+    let end = start;
+    let code = codes[end]!;
+    if (code === QUOTE) return this.readString();
+    let token: unknown;
+    if (code === COLON) {
+      do code = codes[++end]!;
+      while (code >= SMALL_A && code <= SMALL_Z);
+      token = keywords.slice(this.text, codes, start + 1, end);
+    } else if (code >= ZERO && code <= ZERO + 9) {
+      let number = 0;
+      for (; code >= ZERO && code <= ZERO + 9; code = codes[++end]!)
+        number = number * 10 + (code - ZERO);
+      if (end - start > EXACT_DIGITS) return undefined;
+      token = number;
+    } else if (this.text.startsWith('nil', start)) {
+      end += 3;
+      code = codes[end]!;
+      token = null;
+    } else return undefined;
+    if (code !== COMMA && code !== SPACE && code !== CLOSE_MAP) return undefined;
+    this.offset = end;
+    return token;
   }
 
   /** A keyword or symbol as a string without its colon, or a number, a boolean or null. */

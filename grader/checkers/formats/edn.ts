@@ -4,28 +4,30 @@
  * become arrays; sets are sorted by canonical JSON. Integers that a double cannot hold become
  * BigInt. Tags are skipped. Characters, regular expressions, vars and `##Inf` become strings.
  */
+
 import { canonicalJson } from '../value.ts';
-import { EdnScanner, END_OF_INPUT, INCOMPLETE } from './edn-scanner.ts';
 import {
+  CLOSE_LIST,
   CLOSE_MAP,
   CLOSE_VECTOR,
-  DEPTH_MAX,
-  type FormCallback,
-  HistoryError,
+  END_OF_INPUT,
+  HASH,
+  OPEN_LIST,
   OPEN_MAP,
   OPEN_VECTOR,
-  type Parser,
   QUOTE,
-} from './parser.ts';
-
-const HASH = 35;
-const OPEN_LIST = 40;
-const CLOSE_LIST = 41;
+} from './char-codes.ts';
+import { EdnScanner, INCOMPLETE, type Phrase } from './edn-scanner.ts';
+import { DEPTH_MAX, type FormCallback, HistoryError, type Parser } from './parser.ts';
 
 /** A key becomes a string, in which the quotes of inner keys are escaped: each level doubles them. */
 const KEY_DEPTH_MAX = 4;
 /** Each set is sorted by the texts of its elements, so each level writes all inner ones again. */
 const SET_DEPTH_MAX = 16;
+
+/** The reader of events remembers this many labels, each of up to this length. */
+const LABELS_MAX = 64;
+const LABEL_CHARS_MAX = 64;
 
 const CLOSING_BRACKETS = {
   '(': CLOSE_LIST,
@@ -121,7 +123,20 @@ class EventFields {
   }
 }
 
+/**
+ * The text between two values of an event, such as `, :time `. The events of a file repeat the same
+ * labels in the same order, so each is parsed once and from then on only compared.
+ */
+interface Label {
+  readonly phrase: Phrase;
+  readonly name: unknown;
+  /** The labels that have followed this one. */
+  readonly successors: Label[];
+}
+
 class EdnReader extends EdnScanner {
+  readonly #firstLabels: Label[] = [];
+  #labelCount = 0;
   /**
    * A stack of the elements of all open collections. Slicing it gives arrays with no spare
    * capacity.
@@ -159,9 +174,41 @@ class EdnReader extends EdnScanner {
     if (this.peek() === HASH && this.#isAtTag()) this.#skipTag();
     const char = this.peekForm(0);
     if (char !== OPEN_MAP) return this.#readFormAt(char, 0);
+    const { line } = this;
     const fields = new EventFields();
-    this.#readEntries(0, fields);
+    this.offset++;
+    for (let labels: Label[] | undefined = this.#firstLabels; ;) {
+      let label: Label | undefined = labels && this.#skipLabel(labels);
+      let name = label?.name;
+      if (label === undefined) {
+        const { offset: start, line: startLine } = this;
+        const char = this.peekForm(0);
+        if (char === CLOSE_MAP) break;
+        name = this.#readKey(char, 0, line);
+        this.peek();
+        if (labels && this.line === startLine) label = this.#learnLabel(labels, start, name);
+      }
+      const value = this.readPlainToken();
+      fields.set(name, value === undefined ? this.#readValue(0, line) : value);
+      labels = label?.successors;
+    }
+    this.offset++;
     return fields;
+  }
+
+  #skipLabel(labels: readonly Label[]): Label | undefined {
+    for (let i = 0; i < labels.length; i++)
+      if (this.skipPhrase(labels[i]!.phrase)) return labels[i];
+    return undefined;
+  }
+
+  #learnLabel(labels: Label[], start: number, name: unknown): Label | undefined {
+    if (this.#labelCount === LABELS_MAX || this.offset - start > LABEL_CHARS_MAX) return undefined;
+    const phrase = this.phraseSince(start);
+    if (phrase === undefined) return undefined;
+    this.#labelCount++;
+    labels.push({ phrase, name, successors: [] });
+    return labels.at(-1);
   }
 
   /** Whether the `#` at the offset begins a tag. */
@@ -220,33 +267,38 @@ class EdnReader extends EdnScanner {
   }
 
   #readMap(depth: number): object {
+    const { line } = this;
     const entries: [string, unknown][] = [];
-    this.#readEntries(depth, {
-      set: (key, value) =>
-        entries.push([typeof key === 'string' ? key : canonicalJson(key), value]),
-    });
+    this.offset++;
+    for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
+      const key = this.#readKey(char, depth, line);
+      const value = this.#readValue(depth, line);
+      entries.push([typeof key === 'string' ? key : canonicalJson(key), value]);
+    }
+    this.offset++;
     return Object.fromEntries(entries);
   }
 
-  #readEntries(depth: number, target: { set(key: unknown, value: unknown): unknown }): void {
-    const { line } = this;
-    this.offset++;
-    for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
-      if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
-      if (++this.#keyDepth > KEY_DEPTH_MAX)
-        throw new HistoryError(
-          line,
-          `maps are nested more than ${KEY_DEPTH_MAX} deep in keys`,
-          'look for a "{" too many',
-        );
-      const key = this.#readFormAt(char, depth + 1);
-      this.#keyDepth--;
-      const next = this.peekForm(depth);
-      if (next === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
-      if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
-      target.set(key, this.#readFormAt(next, depth + 1));
-    }
-    this.offset++;
+  /** @param line where the map begins */
+  #readKey(char: number, depth: number, line: number): unknown {
+    if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+    if (++this.#keyDepth > KEY_DEPTH_MAX)
+      throw new HistoryError(
+        line,
+        `maps are nested more than ${KEY_DEPTH_MAX} deep in keys`,
+        'look for a "{" too many',
+      );
+    const key = this.#readFormAt(char, depth + 1);
+    this.#keyDepth--;
+    return key;
+  }
+
+  /** @param line where the map begins */
+  #readValue(depth: number, line: number): unknown {
+    const char = this.peekForm(depth);
+    if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+    if (char === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
+    return this.#readFormAt(char, depth + 1);
   }
 
   /** Reads a form that begins with `#`. `#{…}` is a set, and `#tag form` is read as the form. */

@@ -6,16 +6,12 @@ import {
   CLOSE_MAP,
   CLOSE_VECTOR,
   COMMA,
-  DEPTH_MAX,
-  type FormCallback,
-  HistoryError,
-  isLineBreak,
   OPEN_MAP,
   OPEN_VECTOR,
-  type Parser,
   QUOTE,
   SPACE,
-} from './parser.ts';
+} from './char-codes.ts';
+import { DEPTH_MAX, type FormCallback, HistoryError, isLineBreak, type Parser } from './parser.ts';
 
 /**
  * Parses a sequence of top-level values, each on one or more lines. Top-level arrays are flattened

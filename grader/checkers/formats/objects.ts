@@ -157,6 +157,9 @@ const asString = (value: unknown): string =>
 export const kvReaderFor = (initial: unknown) => keepingWords(plainKvReader(initial), KV_WORDING);
 
 function plainKvReader(initial: unknown): ModelReader<string, KvInput, KvOutput> {
+  /** All gets of a key share their input. */
+  const gets = new Map<string, KvInput>();
+  const getOf = (key: string): KvInput => ({ kind: 'get', key });
   return {
     model: { ...kv, initial: asString(initial) },
     read(raw, key) {
@@ -164,7 +167,7 @@ function plainKvReader(initial: unknown): ModelReader<string, KvInput, KvOutput>
       if (f === 'get' || f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
         const value = asString(requireField(raw, 'result'));
-        return operationOf(raw, { kind: 'get', key }, { value });
+        return operationOf(raw, gets.getOrInsertComputed(key, getOf), { value });
       }
       if (f === 'put' || f === 'write' || f === 'append') {
         const value = asString(requireField(raw, 'argument'));

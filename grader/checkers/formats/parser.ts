@@ -1,5 +1,6 @@
 /** The interface, error type and constants of the streaming history parsers. */
 import { shortenMessage } from '../../text/truncate.ts';
+import { NEWLINE, RETURN } from './char-codes.ts';
 
 /** A history that cannot be read. The message says what was found and what was expected. */
 export class HistoryError extends Error {
@@ -30,17 +31,6 @@ export interface Parser {
 
 /** The nesting limit. It exceeds any real history, and keeps recursive code within the stack. */
 export const DEPTH_MAX = 500;
-
-export const NEWLINE = 10;
-export const RETURN = 13;
-export const SPACE = 32;
-export const QUOTE = 34;
-export const COMMA = 44;
-export const OPEN_VECTOR = 91;
-export const BACKSLASH = 92;
-export const CLOSE_VECTOR = 93;
-export const OPEN_MAP = 123;
-export const CLOSE_MAP = 125;
 
 /** A line ends with LF, CRLF or CR. */
 export function isLineBreak(text: string, at: number): boolean {

@@ -92,7 +92,7 @@ describe.each([
   test('a register with unique writes', () => {
     const { ok } = compareWithBruteForce(
       registerSampler,
-      createUniqueWritesChecker(casRegister(0), 0),
+      createUniqueWritesChecker(casRegister(0)),
       times,
     );
     expect(ok).toBeGreaterThanOrEqual(minDecidedFraction);

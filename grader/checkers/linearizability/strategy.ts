@@ -17,14 +17,13 @@ export interface Strategy<State, Input, Output> {
   readonly lookAheadAfterSteps?: number;
 }
 
-/** @param uniqueWritesMin the fewest operations on a key for which `unique-writes.ts` is tried */
 export function strategyFor<State, Input, Output>(
   model: Model<State, Input, Output>,
-  uniqueWritesMin?: number,
+  options?: { readonly triesUniqueWrites: boolean },
 ): Strategy<State, Input, Output>;
 export function strategyFor(
   model: Model<unknown, unknown, unknown>,
-  uniqueWritesMin?: number,
+  { triesUniqueWrites } = { triesUniqueWrites: true },
 ): object {
   const { step, initial } = model;
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
@@ -37,7 +36,7 @@ export function strategyFor(
       lookAheadAfterSteps: 0,
     };
   }
-  return { model, fastPath: createUniqueWritesChecker(model, uniqueWritesMin) };
+  return { model, fastPath: triesUniqueWrites ? createUniqueWritesChecker(model) : undefined };
 }
 
 /** Whether `grow-only-set.ts` applies, which treats a read as a set and so misses a duplicate. */

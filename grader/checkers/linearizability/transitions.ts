@@ -5,7 +5,7 @@
 import { type History, knownOutput } from '../history.ts';
 import type { Model } from '../models.ts';
 import { StateTable } from '../state-table.ts';
-import { contentKey, structuralKey } from '../structural-equality.ts';
+import { ValueIds } from '../value-ids.ts';
 import { TransitionCache } from './transition-cache.ts';
 
 /** The result of an operation that the model does not allow in a state. */
@@ -23,7 +23,9 @@ export class Transitions<State, Input, Output> {
   readonly #operations: History<Input, Output>;
   readonly #representative: ((state: State) => State) | undefined;
   readonly #states: StateTable<State>;
-  readonly #canonicalIdByKey = new Map<string, number>();
+  readonly #contents = new ValueIds('unordered');
+  /** an id of `#contents` → the first state that had this content */
+  readonly #canonicalIdByContent: number[] = [];
   /** state → its canonical id, computed lazily */
   readonly #canonicalIds: number[] = [];
   readonly #cache = new TransitionCache();
@@ -40,11 +42,13 @@ export class Transitions<State, Input, Output> {
     this.#representative = model.representative?.(operations);
     this.classOf = new Int32Array(operations.length);
     this.indexInClass = new Int32Array(operations.length);
-    const classIds = new Map<string, number>();
+    const [inputs, outputs] = [new ValueIds('ordered'), new ValueIds('ordered')];
+    const classIds = new Map<number, number>();
     for (const i of byReturn) {
       const operation = operations[i]!;
-      const { outcome, input } = operation;
-      const key = `${outcome} ${structuralKey(input)} ${structuralKey(knownOutput(operation))}`;
+      const { outcome, input, output } = operation;
+      const resultId = outcome === 'ok' ? outputs.idOf(output) + 2 : outcome === 'fail' ? 1 : 0;
+      const key = resultId * operations.length + inputs.idOf(input);
       let id = classIds.get(key);
       if (id === undefined) {
         id = this.classes.push([]) - 1;
@@ -69,9 +73,9 @@ export class Transitions<State, Input, Output> {
     if (typeof state !== 'object') return id;
     let canonicalId = this.#canonicalIds[id];
     if (canonicalId === undefined) {
-      const key = contentKey(state);
-      canonicalId = this.#canonicalIdByKey.get(key) ?? id;
-      this.#canonicalIdByKey.set(key, canonicalId);
+      const contentId = this.#contents.idOf(state);
+      canonicalId = this.#canonicalIdByContent[contentId] ?? id;
+      this.#canonicalIdByContent[contentId] = canonicalId;
       this.#canonicalIds[id] = canonicalId;
     }
     return canonicalId;

@@ -4,19 +4,21 @@
  * must precede another if its first return is before the other's last call, and sorting by the sum
  * of these two times satisfies all such constraints that can be satisfied.
  *
- * The order is then verified. If it fails, the search takes over and explains the violation.
+ * The order is then verified. If it fails, as it may if a value was written twice, the search takes
+ * over.
  */
 import { byCall, type History, knownOutput, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import type { FastPathChecker } from './fast-path.ts';
 import { isLinearization } from './verify-order.ts';
 
-/** The search decides shorter histories in milliseconds. */
-const OPERATIONS_MIN = 500;
+/** A read's write is sought among this many writes that were recorded around it, before all others. */
+const NEARBY_WRITES = 16;
 
-interface WriteCluster<Input, Output> {
-  /** The write, then its reads. The cluster of the initial value has no write. */
-  readonly operations: Operation<Input, Output>[];
+interface WriteCluster<State, Input, Output> {
+  readonly value: State;
+  readonly write: Operation<Input, Output>;
+  reads: Operation<Input, Output>[] | undefined;
   firstReturnAt: number;
   lastCallAt: number;
 }
@@ -24,55 +26,92 @@ interface WriteCluster<Input, Output> {
 /** Applies to any model with only blind writes, and reads for which `needs` returns a state. */
 export function createUniqueWritesChecker<State, Input, Output>(
   model: Model<State, Input, Output>,
-  operationsMin = OPERATIONS_MIN,
 ): FastPathChecker<Input, Output> {
   return (operations) => {
-    if (operations.length < operationsMin) return undefined;
-    const clusters = clustersOf(model, operations);
-    if (clusters === undefined) return undefined;
-    const order: Operation<Input, Output>[] = [];
-    const rank = ({ firstReturnAt, lastCallAt }: WriteCluster<Input, Output>) =>
-      firstReturnAt + lastCallAt;
-    // A write that never returned and was never read need not have taken effect.
-    const appliedClusters = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
-    for (const cluster of appliedClusters.sort((a, b) => rank(a) - rank(b)))
-      for (const operation of cluster.operations) order.push(operation);
-    return isLinearization(model, order, operations) ? { verdict: 'ok', order } : undefined;
+    const order = proposeOrder(model, operations);
+    return order && isLinearization(model, order, operations)
+      ? { verdict: 'ok', order }
+      : undefined;
   };
 }
 
-function clustersOf<State, Input, Output>(
+function proposeOrder<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: History<Input, Output>,
-): WriteCluster<Input, Output>[] | undefined {
-  const initial: WriteCluster<Input, Output> = {
-    operations: [],
-    firstReturnAt: -Infinity,
-    lastCallAt: 0,
-  };
-  const clusters = new Map<State | undefined, WriteCluster<Input, Output>>([
-    [model.initial, initial],
-  ]);
+): History<Input, Output> | undefined {
+  const clusters: WriteCluster<State, Input, Output>[] = [];
   const reads: Operation<Input, Output>[] = [];
-  const writes: Operation<Input, Output>[] = [];
+  /** read → the number of writes that were recorded before it */
+  const writeCounts: number[] = [];
   for (const operation of operations) {
-    if (!model.isRead?.(operation.input, knownOutput(operation))) writes.push(operation);
-    else if (operation.outcome === 'ok') reads.push(operation);
+    const { input, outcome, callAt, returnAt } = operation;
+    const output = knownOutput(operation);
+    if (!model.isRead?.(input, output)) {
+      const value = model.isBlind?.(input) ? model.leaves?.(input, output) : undefined;
+      if (value === undefined) return undefined;
+      clusters.push({
+        value,
+        write: operation,
+        reads: undefined,
+        firstReturnAt: returnAt,
+        lastCallAt: callAt,
+      });
+    } else if (outcome === 'ok') {
+      reads.push(operation);
+      writeCounts.push(clusters.length);
+    }
   }
-  for (const operation of writes) {
-    const { input, callAt, returnAt } = operation;
-    const value = model.isBlind?.(input)
-      ? model.leaves?.(input, knownOutput(operation))
-      : undefined;
-    if (value === undefined || clusters.has(value)) return undefined;
-    clusters.set(value, { operations: [operation], firstReturnAt: returnAt, lastCallAt: callAt });
-  }
-  for (const read of reads.sort(byCall)) {
-    const cluster = clusters.get(model.needs?.(read.input, read.output));
+
+  const findCluster = clusterFinder(clusters);
+  // The reads of the initial value come first.
+  const order: Operation<Input, Output>[] = [];
+  for (let i = 0; i < reads.length; i++) {
+    const read = reads[i]!;
+    const value = model.needs?.(read.input, read.output);
+    if (value === model.initial) {
+      order.push(read);
+      continue;
+    }
+    const cluster = findCluster(value, writeCounts[i]!);
     if (cluster === undefined) return undefined;
-    cluster.operations.push(read);
+    if (cluster.reads === undefined) cluster.reads = [read];
+    else cluster.reads.push(read);
     cluster.firstReturnAt = Math.min(cluster.firstReturnAt, read.returnAt);
     cluster.lastCallAt = Math.max(cluster.lastCallAt, read.callAt);
   }
-  return [...clusters.values()];
+
+  sortIfNeeded(order, byCall);
+  // A write that never returned and was never read need not have taken effect.
+  const applied = clusters.filter(({ firstReturnAt }) => firstReturnAt < Infinity);
+  sortIfNeeded(
+    applied,
+    (a, b) => a.firstReturnAt + a.lastCallAt - (b.firstReturnAt + b.lastCallAt),
+  );
+  for (const cluster of applied) {
+    order.push(cluster.write);
+    if (cluster.reads !== undefined)
+      for (const read of sortIfNeeded(cluster.reads, byCall)) order.push(read);
+  }
+  return order;
+}
+
+/** Most reads see a recent write, so the index of all values is built only if one does not. */
+function clusterFinder<Cluster extends { readonly value: unknown }>(clusters: readonly Cluster[]) {
+  let byValue: Map<unknown, Cluster> | undefined;
+  return (value: unknown, writeCount: number): Cluster | undefined => {
+    for (let distance = 0; distance < NEARBY_WRITES / 2; distance++) {
+      const [earlier, later] = [writeCount - 1 - distance, writeCount + distance];
+      if (earlier >= 0 && clusters[earlier]!.value === value) return clusters[earlier];
+      if (later < clusters.length && clusters[later]!.value === value) return clusters[later];
+    }
+    byValue ??= new Map(clusters.map((cluster) => [cluster.value, cluster]));
+    return byValue.get(value);
+  };
+}
+
+/** Calling `sort` costs far more than comparing a few neighbours. */
+function sortIfNeeded<Item>(items: Item[], compare: (a: Item, b: Item) => number): Item[] {
+  for (let i = 1; i < items.length; i++)
+    if (compare(items[i - 1]!, items[i]!) > 0) return items.sort(compare);
+  return items;
 }

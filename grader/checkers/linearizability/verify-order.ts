@@ -10,23 +10,34 @@ export function isLinearization<State, Input, Output>(
 ): boolean {
   let state: State | undefined = model.initial;
   let lastCallAt = -Infinity;
-  /** The operations so far that were called at `lastCallAt`. */
-  const latestCalls: Operation[] = [];
+  /** The position in the order of the first operation that was called at `lastCallAt`. */
+  let firstLatestCall = 0;
   let positions: Map<Operation, number> | undefined;
   const isRecordedBefore = (a: Operation, b: Operation) => {
     positions ??= new Map(history.map((operation, i) => [operation, i]));
     return (byCall(a, b) || positions.get(a)! - positions.get(b)!) < 0;
   };
-  for (const operation of order) {
-    const { client, callAt, returnAt } = operation;
+  const isAfterSuccessor = (operation: Operation, position: number) => {
+    for (let i = firstLatestCall; i < position; i++) {
+      const other = order[i]!;
+      if (
+        other.callAt === lastCallAt &&
+        other.client === operation.client &&
+        isRecordedBefore(operation, other)
+      )
+        return true;
+    }
+    return false;
+  };
+  for (let i = 0; i < order.length; i++) {
+    const operation = order[i]!;
+    const { callAt, returnAt } = operation;
     if (returnAt < lastCallAt) return false;
-    const isAfterSuccessor =
-      returnAt === lastCallAt &&
-      latestCalls.some((other) => other.client === client && isRecordedBefore(operation, other));
-    if (isAfterSuccessor) return false;
-    if (callAt > lastCallAt) latestCalls.length = 0;
-    if (callAt >= lastCallAt) latestCalls.push(operation);
-    lastCallAt = Math.max(lastCallAt, callAt);
+    if (returnAt === lastCallAt && isAfterSuccessor(operation, i)) return false;
+    if (callAt > lastCallAt) {
+      lastCallAt = callAt;
+      firstLatestCall = i;
+    }
     state = model.step(state, operation.input, knownOutput(operation));
     if (state === undefined) return false;
   }
