@@ -1,6 +1,6 @@
 /**
  * Times `lab test` on the reference of each simulated lab, or of those in `LABS`, from the start
- * of the command to its exit.
+ * of the command to its exit. It is timed again at once, when all runs are remembered.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
@@ -37,7 +37,8 @@ try {
       });
     }
     const seconds = timeLabCommand('test', slug);
-    console.log(`${slug.padEnd(26)}${seconds.toFixed(1).padStart(6)} s`);
+    const again = `unchanged: ${timeLabCommand('test', slug).toFixed(2)} s`;
+    console.log(`${slug.padEnd(26)}${seconds.toFixed(1).padStart(6)} s   ${again}`);
   }
 } finally {
   rmSync(workspace, { recursive: true });

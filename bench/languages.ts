@@ -2,7 +2,7 @@
  * Times the reference of Raft in each language: all of `lab test raft`, and in watch mode from a
  * save to the verdict of the first step of parts A to C.
  */
-import { appendFileSync, cpSync, globSync } from 'node:fs';
+import { appendFileSync, cpSync, globSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { fileNameIn, referenceFolder } from '../grader/lab/language.ts';
@@ -15,6 +15,12 @@ import { medianSeconds, startLab } from './parts/saves.ts';
 const raft = await loadLab('raft');
 const steps = raft.parts.slice(0, 3).map((part) => part.steps?.[0]?.scenarios ?? []);
 const WAITING = /Ctrl-C quits/;
+/** Each changes the code, so that no run is remembered. In Go and Python a comment does. */
+const EDITS = {
+  typescript: (mark: string) => `Object.freeze('${mark}');\n`,
+  go: (mark: string) => `// ${mark}\n`,
+  python: (mark: string) => `# ${mark}\n`,
+};
 let typescriptMs: number | undefined;
 
 for (const language of LANGUAGE_NAMES)
@@ -30,6 +36,7 @@ for (const language of LANGUAGE_NAMES)
       cpSync(join(reference, name), join(work, name));
     // The first run fills the caches of the language.
     await lab('test', 'raft', 'A1');
+    rmSync(join(cwd, '.lab', 'cache'), { recursive: true });
     const { durationMs } = await lab('test', 'raft');
     typescriptMs ??= durationMs;
     const ratio = (durationMs / typescriptMs).toFixed(1);
@@ -39,8 +46,7 @@ for (const language of LANGUAGE_NAMES)
       await using watching = startLab(ROOT, ['test', 'raft', ...ids, '--watch'], cwd);
       await watching.expect(WAITING);
       const seconds = await medianSeconds((mark) => {
-        const comment = `${language === 'python' ? '#' : '//'} ${mark}\n`;
-        appendFileSync(join(work, fileNameIn(language, raft.entry)), comment);
+        appendFileSync(join(work, fileNameIn(language, raft.entry)), EDITS[language](mark));
         return watching.expect(WAITING);
       });
       console.log(`  from a save to the verdict of ${ids.join(' ')}: ${seconds.toFixed(1)} s`);

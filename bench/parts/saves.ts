@@ -1,6 +1,6 @@
 /** Times how long `lab test --watch` and `lab open` take from a save of `raft.ts` to its verdict. */
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -40,6 +40,8 @@ export function startLab(root: string, args: readonly string[], cwd = root) {
 
 function saver(root: string, suffixOf: (mark: string) => string) {
   const reference = readFileSync(join(root, 'solutions/raft/raft.ts'), 'utf8');
+  // The runs of an earlier measurement would be remembered.
+  rmSync(join(root, '.lab', 'cache'), { recursive: true, force: true });
   return (mark: string) =>
     writeFileSync(join(root, 'work/raft/raft.ts'), reference + suffixOf(mark));
 }

@@ -1,13 +1,15 @@
 /** `lab drill [lab]`: plants one bug in a copy of the learner's own solution, in `drills/<lab>/`. */
+
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { structuredPatch } from 'diff';
+import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { type Bug, BugSearch, type SearchOptions } from '../../grader/drill/plant.ts';
 import { firstRunsOf, quickScenarios } from '../../grader/drill/trial.ts';
-import { type SubmissionSessionOptions, withSession } from '../../grader/grading/replay.ts';
+import type { Memory } from '../../grader/grading/memory.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { makeFolders, readText, writeAtomically } from '../../grader/os/files.ts';
@@ -23,6 +25,7 @@ import { PART_OPTION, selectDrill, whyNoBugIsPlanted } from '../drill/select.ts'
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { isKnownToFail } from '../workspace/progress.ts';
 import { resolveLab, resolveReferences, splitList } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
@@ -39,6 +42,8 @@ import {
 const SEARCHES_MAX = 4;
 /** A run that takes this much longer than the original's slowest so far is taken for an endless loop. */
 const patienceMsFor = (originalMs: number) => 500 + 3 * originalMs;
+/** So many events take about as long as the start of a command. */
+const EVENTS_PER_START = 10_000;
 
 export const command = defineCommand({
   summary: 'find a bug that is planted in a copy of your own solution',
@@ -57,6 +62,7 @@ export const command = defineCommand({
     const problem = whyNoBugIsPlanted(lab, folder);
     if (problem !== undefined) throw new UsageError({ problem, advice: `lab hunt ${lab.slug}` });
     const references = resolveReferences(root, lab);
+    const opened = await openMemory(root, lab.slug, { submission: folder, uses: references });
     return withSubmissionCopy(lab, realpathSync(folder), references, async (copy) => {
       const submission =
         copy.problems.length > 0 ? copy : await loadSubmission(lab, copy.folder, copy);
@@ -64,18 +70,21 @@ export const command = defineCommand({
         ui.out(...problemLines(submission.problems, ui.style));
         return 1;
       }
-      const work = { lab: lab.slug, submission: folder, uses: references };
-      const knownFailure = await findKnownFailure(root, lab, scenarios, work);
+      const memory = opened?.isCurrent() ? opened : undefined;
+      const knownFailure = await findKnownFailure(root, lab, scenarios, submission.loaded, memory);
       if (knownFailure !== undefined) return refuseFailing(ui, lab, scenarios, knownFailure);
-      const { bug, failure } = await findBug({
-        lab,
-        copy,
-        bundle: submission.loaded,
-        scenarios: quickScenarios(scenarios),
-        isolation: 'home',
-        secret: randomUUID(),
-        countWarnings: warningCounter({ isUntrusted: false }),
-      });
+      const { bug, failure } = await findBug(
+        {
+          lab,
+          copy,
+          bundle: submission.loaded,
+          scenarios: quickScenarios(scenarios),
+          isolation: 'home',
+          secret: randomUUID(),
+          countWarnings: warningCounter({ isUntrusted: false }),
+        },
+        memory,
+      );
       if (failure !== undefined) return refuseFailing(ui, lab, scenarios, failure);
       if (bug === undefined) {
         const text = `No small change of your ${lab.slug} makes a bug that is worth looking for: each is harmless, or crashes, or fails the first scenario.`;
@@ -99,23 +108,24 @@ async function findKnownFailure(
   root: string,
   lab: SimulatedLab,
   scenarios: readonly Scenario[],
-  work: SubmissionSessionOptions,
+  bundle: LoadedBundle,
+  memory: Memory | undefined,
 ): Promise<string | undefined> {
   const { failing = {} } = readState(root).labs[lab.slug] ?? {};
   const suspects = scenarios.filter(({ id }) => id in failing);
-  if (suspects.length === 0) return undefined;
-  return withSession(work, async (session) => {
-    for (const scenario of suspects) {
-      if (isKnownToFail(root, lab, scenario.id)) return scenario.id;
-      const { result } = await session.run(scenario, failing[scenario.id]?.seed ?? 1);
-      if (result.verdict === 'failed') return scenario.id;
-    }
-    return undefined;
-  });
+  const known = suspects.find(({ id }) => isKnownToFail(root, lab, id));
+  if (known !== undefined || suspects.length === 0) return known?.id;
+  const trial = { lab, scenarios: suspects, seedByScenario: failing, isolation: 'home' } as const;
+  for await (const { scenario, result } of firstRunsOf(bundle, trial, memory))
+    if (result.verdict === 'failed') return scenario;
+  return undefined;
 }
 
 /** Takes the first bug that any core finds, while the original is checked beside them. */
-async function findBug(options: SearchOptions): Promise<{ bug?: Bug; failure?: string }> {
+async function findBug(
+  options: SearchOptions,
+  memory: Memory | undefined,
+): Promise<{ bug?: Bug; failure?: string }> {
   const searching = new AbortController();
   const status = new StatusLine();
   let triedCount = 0;
@@ -140,8 +150,11 @@ async function findBug(options: SearchOptions): Promise<{ bug?: Bug; failure?: s
   const outcome: { bug?: Bug; failure?: string } = {};
   const checkOriginal = async () => {
     let [startMs, slowestMs] = [performance.now(), 0];
-    for await (const { scenario, result } of firstRunsOf(options.bundle, options)) {
-      slowestMs = Math.max(slowestMs, performance.now() - startMs);
+    const ownStartMs = startMs;
+    for await (const { scenario, result } of firstRunsOf(options.bundle, options, memory)) {
+      // A remembered run takes no time, so the start of this command tells how fast the machine is.
+      const estimatedMs = ownStartMs * (1 + result.events / EVENTS_PER_START);
+      slowestMs = Math.max(slowestMs, estimatedMs, performance.now() - startMs);
       originalTimes.get(scenario)?.resolve(slowestMs);
       showStatus();
       startMs = performance.now();

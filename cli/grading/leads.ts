@@ -1,11 +1,14 @@
 /** The leads of a failure in the student's own work, for the terminal and for `lab open`. */
+
 import { describeLeads } from '../../grader/grading/leads.ts';
+import { recallLeads } from '../../grader/grading/memory.ts';
 import { withSession } from '../../grader/grading/replay.ts';
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { findDrill } from '../../grader/os/workspace.ts';
 import type { ChosenRun } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { workLanguage } from '../workspace/workspace.ts';
+import { openMemory } from '../workspace/memory.ts';
+import { findWorkspace, workLanguage } from '../workspace/workspace.ts';
 
 /** Undefined if there are leads. */
 export function whyNoLeads(root: string, lab: Lab): string | undefined {
@@ -23,7 +26,9 @@ export function requireLeads(root: string, lab: Lab): void {
 }
 
 /** @throws {SubmissionBuildError} when it does not build */
-export const leadsOf = ({ options, shrunk }: ChosenRun): Promise<string[]> =>
-  withSession(options, (session) =>
-    describeLeads(session, { ...options, ...(shrunk && { plan: shrunk.plan }) }),
+export async function leadsOf({ options, shrunk }: ChosenRun): Promise<string[]> {
+  const run = { ...options, ...(shrunk && { plan: shrunk.plan }) };
+  return recallLeads(await openMemory(findWorkspace(), options.lab, options), run, () =>
+    withSession(options, (session) => describeLeads(session, run)),
   );
+}

@@ -1,7 +1,8 @@
 /** Replays saved failures in watch mode, which gives a verdict long before all seeds have run. */
+import { recall } from '../../grader/grading/memory.ts';
 import { asSimulated, isSimulated } from '../../grader/lab/lab.ts';
 import { ensureLabState, recordFailures } from '../../grader/progress/state.ts';
-import type { Verdict } from '../../grader/results/report.ts';
+import { dependsOnMachine, type Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { replayChosenRun } from '../runs/choose-run.ts';
 import { loadSavedFailure, resolvePlan } from '../runs/failure-files.ts';
@@ -34,22 +35,28 @@ export async function replaySavedFailures(
 
 async function replaySavedFailure(
   ui: Ui,
-  { root, lab, options: { submission, uses, ownScenarios } }: TestRequest,
+  { root, lab, options: { submission, uses, ownScenarios, memory } }: TestRequest,
   scenario: string,
 ): Promise<Verdict | undefined> {
   const savedFailure = loadSavedFailure(root, lab.slug, scenario);
   if (savedFailure === undefined) return undefined;
   const { seed } = savedFailure;
-  const { result } = await replayChosenRun({
-    lab: asSimulated(lab),
-    options: { lab: lab.slug, submission, uses, ownScenarios, scenario, seed },
-    shrunk: { plan: resolvePlan(savedFailure, lab), description: '' },
-    savedFailure,
-  }).catch((error) => {
+  const plan = resolvePlan(savedFailure, lab);
+  const replay = async () =>
+    (
+      await replayChosenRun({
+        lab: asSimulated(lab),
+        options: { lab: lab.slug, submission, uses, ownScenarios, scenario, seed },
+        shrunk: { plan, description: '' },
+        savedFailure,
+      })
+    ).result;
+  const key = ['replayed', scenario, seed, plan];
+  const result = await recall(memory, key, replay, (r) => !dependsOnMachine(r)).catch((error) => {
     if (error instanceof ObsoleteFailureError) ui.out(error.message);
     // Build problems are ignored here, because the grading that follows reports them.
     else if (!(error instanceof SubmissionBuildError)) throw error;
-    return { result: undefined };
+    return undefined;
   });
   if (result === undefined) return undefined;
   const { verdict, finding, undecided } = result;

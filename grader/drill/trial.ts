@@ -3,8 +3,11 @@
  * difficulty is measured by its spread: the share of the quick scenarios that fail on their first
  * seed. A bug that breaks nearly everything is seen at once.
  */
+
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
 import { openRunner } from '../grading/grade.ts';
+import { codeOf, type Memory } from '../grading/memory.ts';
+import { rememberingRunner } from '../grading/remembering-runner.ts';
 import { seedsOf } from '../grading/scenario.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import { hasManyRunsPerSeed, type Scenario } from '../lab/scenario.ts';
@@ -26,6 +29,8 @@ export interface Symptom {
 export interface TrialOptions {
   readonly lab: SimulatedLab;
   readonly scenarios: readonly Scenario[];
+  /** Replaces the first seed of these scenarios. */
+  readonly seedByScenario?: Readonly<Record<string, { readonly seed: number }>>;
   readonly isolation: Isolation;
   readonly signal?: AbortSignal | undefined;
   /** Resolves when a run that begins now is given up, which saves the proof of an endless loop. */
@@ -44,16 +49,21 @@ export const quickScenarios = (scenarios: readonly Scenario[]): Scenario[] =>
 /** Yields the first seed's run of each scenario. Ends early on abort, or when patience runs out. */
 export async function* firstRunsOf(
   bundle: LoadedBundle,
-  { lab, scenarios, isolation, signal, patienceWith }: TrialOptions,
+  { lab, scenarios, isolation, signal, patienceWith, seedByScenario }: TrialOptions,
+  memory?: Memory,
 ): AsyncGenerator<{ scenario: string; result: SeedResult }> {
-  const runner = await openRunner(lab, bundle, { jobs: 1, isolation });
+  const open = () => openRunner(lab, bundle, { jobs: 1, isolation });
+  const runner = memory
+    ? rememberingRunner(memory, { lab, code: codeOf(bundle), open })
+    : await open();
   const { promise: givenUp, resolve: giveUp } = Promise.withResolvers<void>();
   const onAbort = () => giveUp();
   signal?.addEventListener('abort', onAbort);
   try {
     for (const scenario of scenarios) {
       if (signal?.aborted) return;
-      const seeds = seedsOf(lab, scenario, { count: 1 });
+      const seed = seedByScenario?.[scenario.id]?.seed;
+      const seeds = seed === undefined ? seedsOf(lab, scenario, { count: 1 }) : [seed];
       const run = runner.runSeeds(scenario.id, seeds, {
         shouldCheckDeterminism: false,
         onSeed() {},

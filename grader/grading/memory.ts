@@ -8,6 +8,8 @@ import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
 import type { Lab } from '../lab/lab.ts';
 import { gradeAnswers } from '../questions/answers.ts';
 import type { QuestionSheet, StoredExplanation } from '../questions/sheet.ts';
+import { dependsOnMachine, type ShrinkResult } from '../results/report.ts';
+import type { RunToReplay } from './replay-run.ts';
 
 /** JSON values by their keys. It may forget any of them. */
 export interface Shelf {
@@ -25,9 +27,11 @@ export interface Memory {
   hasSufficed?: boolean;
 }
 
-/** Identifies all the code that the nodes of a bundle run. */
-export const codeOf = ({ hash, shipped, givenNodes }: LoadedBundle): string =>
-  [hash, shipped?.hash, givenNodes?.loaded.hash].join();
+/** Identifies all the code that the nodes of a bundle run. One for a browser has no hash. */
+export const codeOf = (bundle: LoadedBundle): string =>
+  JSON.stringify(
+    [bundle, bundle.shipped, bundle.givenNodes?.loaded].map((b) => b?.hash || b?.code),
+  );
 
 /** Computes a function of the sources, unless its value is remembered. Undefined is never kept. */
 export async function recall<Value>(
@@ -43,6 +47,25 @@ export async function recall<Value>(
     memory.ofSources.set(JSON.stringify(key), value);
   return value;
 }
+
+export const recallShrunk = (
+  memory: Memory,
+  { scenario, seed, budget }: { scenario: string; seed: number; budget?: number | undefined },
+  shrink: () => Promise<ShrinkResult | undefined>,
+) =>
+  recall(
+    memory,
+    ['shrunk', scenario, seed, budget],
+    shrink,
+    ({ finding }) => !dependsOnMachine({ verdict: 'failed', finding }),
+  );
+
+/** That there are none may be due to a time limit, so that answer is not kept. */
+export const recallLeads = (
+  memory: Memory | undefined,
+  { scenario, seed, plan }: RunToReplay,
+  describe: () => Promise<string[]>,
+) => recall(memory, ['leads', scenario, seed, plan], describe, (lines) => lines.length > 1);
 
 /**
  * Answers change a sheet only if one of them is outdated, so a new answer runs nothing.

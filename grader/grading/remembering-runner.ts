@@ -2,7 +2,7 @@
 import { isSimulated, type Lab, scenariosOf } from '../lab/lab.ts';
 import { dependsOnMachine, isRunaway, type SeedResult } from '../results/report.ts';
 import type { Runner, SeedRunOptions } from '../runners/runner.ts';
-import { type Memory, recall, recallSheet } from './memory.ts';
+import { type Memory, recallSheet, recallShrunk } from './memory.ts';
 
 export interface RememberedSubmission {
   /** See `codeOf`. */
@@ -103,11 +103,8 @@ export function rememberingRunner(
     runSeeds,
     close,
     shrink: (scenario, seed, budget) =>
-      recall(
-        memory,
-        ['shrunk', scenario, seed, budget],
-        async () => (await real())?.shrink?.(scenario, seed, budget),
-        ({ finding }) => !dependsOnMachine({ verdict: 'failed', finding }),
+      recallShrunk(memory, { scenario, seed, budget }, async () =>
+        (await real())?.shrink?.(scenario, seed, budget),
       ),
     explain: (stored) =>
       recallSheet(memory, lab, stored, async (request) => (await real())?.explain?.(request)),

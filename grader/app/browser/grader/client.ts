@@ -1,7 +1,10 @@
 /** The page's client for the grader's Web Workers. Pages get this module from `load.ts`. */
+
 import { problemReport } from '../../../grading/assemble.ts';
 import { gradeLoaded } from '../../../grading/grade-loaded.ts';
+import { codeOf, type Memory } from '../../../grading/memory.ts';
 import type { RunnerGradeOptions } from '../../../grading/options.ts';
+import { rememberingRunner } from '../../../grading/remembering-runner.ts';
 import type { BuildProblem, Report } from '../../../results/report.ts';
 import type { Runner } from '../../../runners/runner.ts';
 import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
@@ -15,11 +18,13 @@ import type { ArgumentOf, BundledSubmission, CallName, ResultOf } from './protoc
 import { WorkerConnection, WorkerHungError } from './worker-connection.ts';
 
 export { checkModel } from './checker-thread.ts';
+export { labOf };
 
 /** More workers would each spend more time on warming up than they save. */
 const WORKERS_MAX = 4;
 
 export interface BrowserGradeOptions extends RunnerGradeOptions {
+  readonly memory?: Memory;
   /** The files of the submission by name, for the answers to its questions. */
   readonly files?: Readonly<Record<string, string>>;
 }
@@ -30,7 +35,13 @@ export async function grade(
   options: BrowserGradeOptions,
 ): Promise<Report> {
   const lab = await labOf(submission);
-  const runner = openRunner(submission);
+  const runner = options.memory
+    ? rememberingRunner(options.memory, {
+        lab: await labOf({ lab: lab.slug }),
+        code: codeOf(submission.loaded),
+        open: async () => openRunner(submission),
+      })
+    : openRunner(submission);
   const readFile = (name: string) => options.files?.[name];
   return gradeLoaded(lab, { runner, hash: submission.loaded.hash, readFile }, options);
 }
@@ -38,10 +49,15 @@ export async function grade(
 /** As {@link grade}, for a lab in TLA+. */
 export function gradeSpecification(
   submission: SpecificationSubmission,
-  options: RunnerGradeOptions,
+  options: BrowserGradeOptions,
 ): Promise<Report> {
-  const runner = new SpecificationRunner(submission.lab, openCheckerThread(submission));
-  return gradeLoaded(submission.lab, { runner, hash: '', readFile: () => undefined }, options);
+  const { lab, submittedFiles } = submission;
+  const open = () => new SpecificationRunner(lab, openCheckerThread(submission));
+  const code = JSON.stringify(submittedFiles);
+  const runner = options.memory
+    ? rememberingRunner(options.memory, { lab, code, open: async () => open() })
+    : open();
+  return gradeLoaded(lab, { runner, hash: '', readFile: () => undefined }, options);
 }
 
 /** The report on a submission that does not build. */

@@ -95,11 +95,20 @@ export async function runInWorker<Value>(
   signal?: AbortSignal,
 ): Promise<BuildResult<Value>> {
   if (buildResult.kind === 'problems') return buildResult;
+  return { kind: 'built', value: await runBuilt(buildResult.value, action, signal) };
+}
+
+/** As {@link runInWorker}, for work that is known to build. */
+export async function runBuilt<Value>(
+  submission: BundledSubmission,
+  action: (worker: GraderConnection) => Promise<Value>,
+  signal?: AbortSignal,
+): Promise<Value> {
   const { connect } = await loadGrader();
   signal?.throwIfAborted();
-  const worker = connect(buildResult.value);
+  const worker = connect(submission);
   signal?.addEventListener('abort', worker.close);
-  return { kind: 'built', value: await action(worker).finally(worker.close) };
+  return action(worker).finally(worker.close);
 }
 
 export const isSkeleton = ({ lab, files }: LabWork) =>

@@ -1,4 +1,5 @@
 /** The questions of `lab explain` in a static site. Answers are stored in a file, as in the CLI. */
+import { recallSheet } from '../../../grading/memory.ts';
 import type { CourseOutline } from '../../../progress/outline.ts';
 import { ensureLabState, recordAnswers } from '../../../progress/state.ts';
 import {
@@ -12,19 +13,19 @@ import type { QuestionSheet } from '../../../questions/sheet.ts';
 import type { AppBackend, BuildResult, Quiz } from '../../backend.ts';
 import { quizOf } from '../../quiz.ts';
 import { hashCode, SITE_PATHS } from '../../site/data.ts';
+import { loadGrader } from '../grader/load.ts';
 import { fetchContent } from '../loading.tsx';
-import { type ProgramBuilder, runInWorker } from './programs.ts';
+import { memoryOf } from './memory.ts';
+import { type ProgramBuilder, runBuilt } from './programs.ts';
 import type { SiteStorage } from './storage.ts';
 
-type SheetOfCode = QuestionSheet & { readonly code: string; readonly revision: number };
+type SheetOfCode = QuestionSheet & { readonly code: string };
 
 export function createQuestions(
   storage: SiteStorage,
   programs: ProgramBuilder,
 ): AppBackend['questions'] {
-  /**
-   * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.
-   */
+  /** The sheet that each lab's page shows, against which answers are checked. */
   const sheets = new Map<string, SheetOfCode>();
 
   function loadAnswers(lab: string): AnswersFile {
@@ -44,19 +45,17 @@ export function createQuestions(
   return {
     async load(lab, signal) {
       const code = hashCode(await programs.sourcesOf(lab));
-      // Answers that were loaded from elsewhere may be about other runs.
-      const revision = storage.revisionOf(lab);
-      let sheet = sheets.get(lab);
-      if (sheet?.code !== code || sheet.revision !== revision) {
-        const made = await runInWorker(
-          await programs.buildCurrent(lab),
-          (worker) => worker.call('questions', loadAnswers(lab)),
-          signal,
-        );
-        if (made.kind === 'problems') return made;
-        sheet = { ...made.value, code, revision };
-        sheets.set(lab, sheet);
-      }
+      const built = await programs.buildCurrent(lab);
+      if (built.kind === 'problems') return built;
+      const made = await recallSheet(
+        memoryOf(lab, built.value),
+        await (await loadGrader()).labOf({ lab }),
+        { answers: loadAnswers(lab) },
+        ({ answers }) =>
+          runBuilt(built.value, (worker) => worker.call('questions', answers), signal),
+      );
+      const sheet = { ...made, code };
+      sheets.set(lab, sheet);
       return gradeQuiz(lab, sheet);
     },
 

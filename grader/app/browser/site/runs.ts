@@ -1,19 +1,16 @@
 /** Tests and replays a student's work in Web Workers, as `lab test` and `lab view` do. */
+import { type Memory, recall, recallLeads, recallShrunk } from '../../../grading/memory.ts';
 import { isRunaway, type Report, type ShrinkResult, scenariosIn } from '../../../results/report.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
 import type { BuildResult, RunSelector, TestOptions, TestOutcome } from '../../backend.ts';
 import type { SubmissionSources, TextFiles } from '../../site/data.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { BundledSubmission } from '../grader/protocol.ts';
-import { isSkeleton, type ProgramBuilder, runInWorker } from './programs.ts';
+import { memoryOf } from './memory.ts';
+import { isSkeleton, type ProgramBuilder, runBuilt, runInWorker } from './programs.ts';
 
 export class SiteRunner {
   readonly #programs: ProgramBuilder;
-  /**
-   * The shrunk failures of each build, keyed by scenario and seed. Finding one again would take
-   * seconds.
-   */
-  readonly #shrinkCache = new WeakMap<BundledSubmission, Map<string, ShrinkResult>>();
 
   constructor(programs: ProgramBuilder) {
     this.#programs = programs;
@@ -29,8 +26,13 @@ export class SiteRunner {
     if (sources.lab.specification !== undefined) {
       const submission = { ...sources.lab.specification, submittedFiles: sources.files };
       const { gradeSpecification } = await loadGrader();
+      const memory = memoryOf(lab, sources.files);
       return {
-        report: await gradeSpecification(submission, { ...options, seeds: { mode: 'test' } }),
+        report: await gradeSpecification(submission, {
+          ...options,
+          memory,
+          seeds: { mode: 'test' },
+        }),
       };
     }
     const [buildResult, grader] = await Promise.all([
@@ -39,21 +41,17 @@ export class SiteRunner {
     ]);
     if (buildResult.kind === 'problems')
       return { report: await grader.reportProblems(lab, buildResult.problems) };
-    const failures = this.#shrinkCache.getOrInsert(
-      buildResult.value,
-      new Map<string, ShrinkResult>(),
-    );
+    const memory = memoryOf(lab, buildResult.value);
     const report = await grader.grade(buildResult.value, {
       ...options,
       seeds: { mode: 'test' },
       files: sources.files,
-      onProgress(progress) {
-        const { id, firstBad, shrunk } = progress.type === 'scenario' ? progress.result : {};
-        if (shrunk !== undefined) failures.set(`${id} ${firstBad?.seed}`, shrunk);
-        options.onProgress(progress);
-      },
+      memory,
     });
-    return { report, stubs: await this.#findReachedStubs(report, sources, earnedByScenario) };
+    return {
+      report,
+      stubs: await this.#findReachedStubs(report, sources, memory, earnedByScenario),
+    };
   }
 
   async replay(
@@ -70,7 +68,11 @@ export class SiteRunner {
     const buildResult = await this.#programs.buildCurrent(lab);
     const shrunk = await this.getShrinkResult(buildResult, run, signal);
     const request = { ...run, ...(shrunk && { plan: shrunk.plan }) };
-    return runInWorker(buildResult, (worker) => worker.call('leads', request), signal);
+    if (buildResult.kind === 'problems') return buildResult;
+    const value = await recallLeads(memoryOf(lab, buildResult.value), request, () =>
+      runBuilt(buildResult.value, (worker) => worker.call('leads', request), signal),
+    );
+    return { kind: 'built', value };
   }
 
   /** Undefined if the whole run is asked for, or if it passes. */
@@ -80,20 +82,16 @@ export class SiteRunner {
     signal?: AbortSignal,
   ): Promise<ShrinkResult | undefined> {
     if (!run.isShrunk || buildResult.kind === 'problems') return undefined;
-    const cached = this.#shrinkCache.get(buildResult.value)?.get(`${run.scenario} ${run.seed}`);
-    if (cached !== undefined) return cached;
-    const shrinkResult = await runInWorker(
-      buildResult,
-      (worker) => worker.call('shrink', run),
-      signal,
+    return recallShrunk(memoryOf(buildResult.value.lab, buildResult.value), run, () =>
+      runBuilt(buildResult.value, (worker) => worker.call('shrink', run), signal),
     );
-    return shrinkResult.kind === 'built' ? shrinkResult.value : undefined;
   }
 
   /** Skips an unedited skeleton, where everything is a stub, to avoid loading the compiler. */
   async #findReachedStubs(
     report: Report,
     sources: SubmissionSources,
+    memory: Memory,
     previousPoints: Readonly<Record<string, number>>,
   ): Promise<TestOutcome['stubs']> {
     const results = scenariosIn(report);
@@ -112,15 +110,16 @@ export class SiteRunner {
       files: Object.entries(lab.skeleton)
         .filter(([file]) => file.endsWith('.ts') && !lab.layout.given.includes(file))
         .map(([file, skeleton]) => ({ file, skeleton, source: files[file] ?? skeleton })),
-      runProbed: async (texts: TextFiles) => {
-        const buildResult = await this.#programs.build({
-          ...sources,
-          files: { ...files, ...texts },
-        });
-        const run = { scenario, seed: firstBad.seed };
-        const probes = await runInWorker(buildResult, (worker) => worker.call('probes', run));
-        return probes.kind === 'built' ? probes.value : [];
-      },
+      runProbed: (texts: TextFiles) =>
+        recall(memory, ['stubs', scenario, firstBad.seed, texts], async () => {
+          const buildResult = await this.#programs.build({
+            ...sources,
+            files: { ...files, ...texts },
+          });
+          const run = { scenario, seed: firstBad.seed };
+          const probes = await runInWorker(buildResult, (worker) => worker.call('probes', run));
+          return probes.kind === 'built' ? probes.value : [];
+        }),
     });
     return text === undefined ? undefined : { scenario, text };
   }
