@@ -58,6 +58,6 @@ describe('the memory of runs', LONG, () => {
         memory?.ofSources.set(`${id} ${seed}`, { ...passed, seed });
     expect(await run('test payments')).toContain('100/100');
     expect(await run('grade work/payments --lab payments --seeds 2', 1)).not.toContain('100/100');
-    expect(await run('publish', 1)).not.toMatch(/passes (\d+) of \1 /);
+    expect(await run('publish', 2)).toContain('passes no scenario');
   });
 });
