@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Memory, recall } from '../../grader/grading/memory.ts';
-import { replay, type SubmissionSessionOptions } from '../../grader/grading/replay.ts';
+import type { SubmissionSessionOptions } from '../../grader/grading/replay.ts';
 import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { isForeign, languageOf } from '../../grader/lab/language.ts';
 import { readText } from '../../grader/os/files.ts';
@@ -37,6 +37,7 @@ export async function describeStubs(
     const edits = Object.entries(texts).map(([file, replace]) => ({ file, find: '', replace }));
     const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed, edits };
     const probe = async () => {
+      const { replay } = await import('../../grader/grading/replay.ts');
       const { result, trace } = await replay(run);
       return { ids: probesIn(trace) ?? [], isLasting: !dependsOnMachine(result) };
     };

@@ -3,7 +3,6 @@
  * prints it. A failure is recorded and printed as soon as it is known, and only the points follow it.
  */
 
-import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import { recall } from '../../grader/grading/memory.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isSimulated, type Lab, type Part } from '../../grader/lab/lab.ts';
@@ -193,7 +192,10 @@ async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<voi
   const benchmark = isSimulated(lab) ? lab.benchmark : undefined;
   if (benchmark === undefined) return;
   const { submission, uses, program, memory } = options;
-  const measure = () => runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
+  const measure = async () => {
+    const { runBenchmark } = await import('../../grader/grading/benchmark.ts');
+    return runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
+  };
   const measurement = await recall(memory, ['benchmark'], measure, (m) => m.kind === 'measured');
   if (measurement.kind === 'measured')
     ui.out('', ...benchmarkLines(benchmark, measurement.metrics));

@@ -16,9 +16,13 @@ import {
   type Step,
   scenariosIn,
 } from '../../grader/results/report.ts';
-import { RANDOM_IDS_STEP } from '../../grader/runners/simulation/run.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
-import { nodeIdsForSeed, nodeIdsOf, PLAIN_IDS_SEED } from '../../grader/sim/names.ts';
+import {
+  nodeIdsForSeed,
+  nodeIdsOf,
+  PLAIN_IDS_SEED,
+  RANDOM_IDS_STEP,
+} from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { parseStoredJson, type StoredFormat } from '../workspace/stored-json.ts';

@@ -121,3 +121,9 @@ export function peersOf(
     return other !== id && (kinds === undefined ? !isClient(other) : kinds.includes(kindOf(other)));
   });
 }
+
+/**
+ * Version 1.0.0 had random ids with the first seed too. A plan that it has saved names them, and so
+ * needs this step, which asks for them and does nothing else.
+ */
+export const RANDOM_IDS_STEP = { atMs: 0, do: 'randomIds' } as const;
