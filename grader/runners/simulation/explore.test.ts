@@ -314,8 +314,40 @@ test('two runs of a seed that differ are undecided, with the first event that di
   );
   expect(result.verdict).toBe('undecided');
   expect(result.undecided).toMatch(
-    /^seed 7 gave two different runs; .* "0.010 cluster note this is run 1" and .* 2"$/,
+    /^seed 7 gave two different runs; .* "0.010 cluster note this is run 3" and .* 4"$/,
   );
+});
+
+test('a difference between two runs counts, even if it does not show again', async () => {
+  let runs = 0;
+  const { result } = await withSession(
+    { run: (cluster) => cluster.note(++runs === 1 ? 'the first run' : 'a later run') },
+    (session, scenario) => runTwice(session, scenario, 7),
+  );
+  expect(result.undecided).toBe('seed 7 gave two different runs; two further runs were equal');
+});
+
+test('a plan that is drawn differently the second time is a difference', async () => {
+  let draws = 0;
+  const { result } = await withSession(
+    { plan: () => [{ atMs: ++draws, do: 'crash', node: 'n1' }], run: (cluster) => cluster.run(50) },
+    (session, scenario) => runTwice(session, scenario, 7),
+  );
+  expect(result.undecided).toContain('they first differ at event');
+});
+
+test('the check of determinism repeats one run of a sweep, and keeps the result of all', async () => {
+  let runs = 0;
+  const run = (cluster: Cluster) => {
+    runs++;
+    cluster.run(50);
+  };
+  await withSession({ sweep: ['fsync'], run }, async (session, scenario) => {
+    const { result } = await session.run(scenario, 7);
+    const sweepRuns = runs;
+    expect((await runTwice(session, scenario, 7)).result).toEqual(result);
+    expect([sweepRuns, runs - sweepRuns]).toEqual([4, 5]);
+  });
 });
 
 test('a seed that gives the same run twice keeps its result', async () => {
