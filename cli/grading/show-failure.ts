@@ -41,14 +41,14 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<PlacedFailu
   const isAboutItsStep = stubs !== undefined || isRuleOfStep(lab, id, firstBad?.finding?.ruleId);
   const placed = { id, isAboutItsStep };
   const footer = isAfterSave ? [] : helpLines(helpCommands(ui, test), ui.style);
-  footer.push(...rememberedNotice(ui, options));
   footer.push(...typeErrorSummary(ui, (await awaitTypeErrors(test.earlyTypeErrors)) ?? []));
   const collector = { ...ui, out: (...lines: string[]) => void footer.push(...lines) };
   if (isOwnWork) showSkippedImports(collector, await findSkippedImports(lab, options), 'out');
   // One row above says which labs are taken from the reference.
   const usesReferences = Object.keys(options.uses ?? {}).length > 0;
   const pointsRows = options.only?.length === 1 ? 0 : progressRows(test.shownLab, placed);
-  const otherRows = pointsRows + (isAfterSave ? WATCH_ROWS : Number(usesReferences));
+  const noticeRows = rememberedNotice(ui, options).length;
+  const otherRows = pointsRows + noticeRows + (isAfterSave ? WATCH_ROWS : Number(usesReferences));
   const budget = { rows: ONE_SCREEN.rows - otherRows, rowsMax: ONE_SCREEN.rowsMax - otherRows };
   const context = { legend: await legendOf(lab), stubs, header, footer, budget };
   options.signal?.throwIfAborted();

@@ -112,6 +112,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
     if (failure !== undefined && outage === undefined) {
       ui.out(...progressLines(shownLab, report, shown ?? (await show(ui, failure))));
+      ui.out(...rememberedNotice(ui, options));
       const lateTypeErrors = request.isAfterSave ? await awaitTypeErrors(checkTypes()) : undefined;
       options.signal?.throwIfAborted();
       ui.out(...typeErrorSummary(ui, lateTypeErrors ?? []));
