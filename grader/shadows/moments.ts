@@ -4,6 +4,7 @@
  * kind has 1/n of the chance of the first: a rare rename is not crowded out by heartbeats.
  */
 import type { SimCluster } from '../cluster/cluster.ts';
+import type { SimProcess } from '../cluster/process.ts';
 import type { NodeId } from '../node.ts';
 import type { Step } from '../results/report.ts';
 import type { SimDisk } from '../sim/disk.ts';
@@ -45,14 +46,32 @@ const APPEND_WEIGHT = 4;
 /** An edit or a shorter plan shifts the numbers of moments, so a step also stands for its neighbours. */
 const NEIGHBOURS_MAX = 30;
 
+/** The moments that follow the same operation or message. */
+interface MomentKind {
+  /** As in {@link ShadowStep}. */
+  readonly after: string;
+  readonly hash: number;
+  readonly weight: number;
+  /** How many of them all nodes have had. */
+  count: number;
+  /** How many each node has had, by its index. */
+  readonly counts: number[];
+}
+
+interface WatchedNode {
+  readonly process: SimProcess;
+  readonly checkAtThisMoment: () => ShadowCheck | undefined;
+  /** The kind of its moment in the present event. A disk operation outranks the messages after it. */
+  due: MomentKind | undefined;
+}
+
+/** Nearly every event is a moment, so one that is not sampled must allocate nothing. */
 export class MomentSampler {
   readonly #cluster: SimCluster;
   readonly #wanted: ShadowStep | undefined;
-  readonly #checkFor = new Map<NodeId, () => ShadowCheck | undefined>();
-  /** How many moments of each kind each node has had. The key '' counts those of all nodes. */
-  readonly #counts = new Map<string, Map<NodeId, number>>();
-  /** The kind of each node's moment in the present event. A disk operation outranks the messages after it. */
-  readonly #due = new Map<NodeId, string>();
+  readonly #nodes = new Map<NodeId, WatchedNode>();
+  /** Those that have a moment in the present event, in order. */
+  readonly #dueNodes: WatchedNode[] = [];
   #moments: Moment[] = [];
 
   /** With `wanted`, it takes the moments around that one instead of a sample. */
@@ -62,22 +81,13 @@ export class MomentSampler {
     for (const probe of probes) {
       const nodes = cluster.nodes.filter((node) => probe.nodeKinds.includes(kindOf(node)));
       if (nodes.length === 0) continue;
-      const checkAtThisMoment = probe.watch(cluster);
-      for (const node of nodes) this.#checkFor.set(node, () => checkAtThisMoment(node));
+      const checkOf = probe.watch(cluster);
+      for (const node of nodes) {
+        const process = cluster.processOf(node);
+        this.#nodes.set(node, { process, checkAtThisMoment: () => checkOf(node), due: undefined });
+      }
     }
-    if (this.#checkFor.size === 0) return;
-    cluster.onDiskOperation((node, { kind, file }) => {
-      if (kind !== 'read' && kind !== 'list')
-        this.#due.set(node, `${kind} ${file.replaceAll(/\d+/g, '#')}`.trimEnd());
-    });
-    cluster.onSend(({ from, kind, method }) => {
-      this.#due.getOrInsertComputed(from, () => (kind === 'reply' ? `${method}.reply` : method));
-    });
-    cluster.afterEachEvent(() => {
-      if (this.#due.size === 0) return;
-      for (const [node, after] of this.#due) this.#consider(node, after);
-      this.#due.clear();
-    });
+    if (this.#nodes.size > 0) this.#listen();
   }
 
   /** The moments to boot, in order. Call it once the run has ended. */
@@ -87,37 +97,76 @@ export class MomentSampler {
     return this.#moments.slice(0, count).sort((a, b) => a.position.atUs - b.position.atUs);
   }
 
-  #consider(node: NodeId, after: string): void {
-    const checkAtThisMoment = this.#checkFor.get(node);
-    if (checkAtThisMoment === undefined) return;
-    const counts = this.#counts.getOrInsertComputed(after, () => new Map());
-    for (const key of [node, '']) counts.set(key, (counts.get(key) ?? 0) + 1);
-    const step = { atMs: 0, do: 'shadowBoot', node, after, nth: counts.get(node) ?? 0 } as const;
-    const rank = this.#rankOf(step, counts.get('') ?? 0);
+  #listen(): void {
     const cluster = this.#cluster;
-    const process = cluster.processOf(node);
+    const kindNamed = memoized(
+      (after): MomentKind => ({
+        after,
+        hash: hashOf(after),
+        weight: after.startsWith('append ') ? APPEND_WEIGHT : 1,
+        count: 0,
+        counts: [],
+      }),
+    );
+    const kindOfReply = memoized((method) => kindNamed(`${method}.reply`));
+    const kindOfOperation = memoized((kind) =>
+      memoized((file) => kindNamed(`${kind} ${file.replaceAll(/\d+/g, '#')}`.trimEnd())),
+    );
+    cluster.onDiskOperation((node, { kind, file }) => {
+      const watched = this.#nodes.get(node);
+      if (watched !== undefined && kind !== 'read' && kind !== 'list')
+        this.#setDue(watched, kindOfOperation(kind)(file));
+    });
+    cluster.onSend(({ from, kind, method }) => {
+      const watched = this.#nodes.get(from);
+      if (watched !== undefined && watched.due === undefined)
+        this.#setDue(watched, kind === 'reply' ? kindOfReply(method) : kindNamed(method));
+    });
+    cluster.afterEachEvent(() => {
+      for (let node = this.#dueNodes.shift(); node; node = this.#dueNodes.shift()) {
+        this.#consider(node, node.due as MomentKind);
+        node.due = undefined;
+      }
+    });
+  }
+
+  #setDue(node: WatchedNode, kind: MomentKind): void {
+    if (node.due === undefined) this.#dueNodes.push(node);
+    node.due = kind;
+  }
+
+  #consider({ process, checkAtThisMoment }: WatchedNode, kind: MomentKind): void {
+    kind.count++;
+    const nth = (kind.counts[process.index] ?? 0) + 1;
+    kind.counts[process.index] = nth;
+    const rank = this.#rankOf(process.id, kind, nth);
     // A lost or rotten disk releases a node from its promises.
     if (rank === Infinity || !process.isUp || process.disk.isDamaged) return;
     const check = checkAtThisMoment();
     if (check === undefined) return;
-    const { disk, incarnation } = process;
+    const { id: node, disk, incarnation } = process;
+    const step = { atMs: 0, do: 'shadowBoot', node, after: kind.after, nth } as const;
     const state = { disk: disk.clone(), incarnation, wallMs: process.wallMs() };
-    this.#moments.push({ step, rank, check, ...state, position: cluster.position });
+    this.#moments.push({ step, rank, check, ...state, position: this.#cluster.position });
     this.#moments.sort((a, b) => a.rank - b.rank);
     if (!this.#wanted) this.#moments = this.#moments.slice(0, SHADOWS.max);
   }
 
   /** Infinity if the moment is not needed. */
-  #rankOf({ node, after, nth }: ShadowStep, countOfKind: number): number {
+  #rankOf(node: NodeId, { after, hash, weight, count }: MomentKind, nth: number): number {
     const wanted = this.#wanted;
     if (wanted) {
       const isNear = Math.abs(nth - wanted.nth) <= NEIGHBOURS_MAX;
       if (node !== wanted.node || after !== wanted.after || !isNear) return Infinity;
       return nth === wanted.nth ? 0 : nth;
     }
-    const { seed } = this.#cluster;
-    const chance = (after.startsWith('append ') ? APPEND_WEIGHT : 1) / countOfKind;
-    const rank = keyedRandom(seed, ChoiceKind.shadow, hashOf(after), countOfKind, 0) / chance;
+    const chance = weight / count;
+    const rank = keyedRandom(this.#cluster.seed, ChoiceKind.shadow, hash, count, 0) / chance;
     return rank < (this.#moments[SHADOWS.max - 1]?.rank ?? Infinity) ? rank : Infinity;
   }
+}
+
+function memoized<T>(compute: (key: string) => T): (key: string) => T {
+  const values = new Map<string, T>();
+  return (key) => values.getOrInsertComputed(key, compute);
 }
