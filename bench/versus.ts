@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
 import { firstFailureRows } from './parts/first-failure.ts';
+import { cpuSecondsOf } from './parts/machine-cpu.ts';
 import { median } from './parts/median.ts';
 import { timeOpen, timeWatch } from './parts/saves.ts';
 
@@ -20,27 +21,40 @@ const LABS = ['payments', 'mapreduce', 'crdt', 'replicated-kv', 'raft', 'kv-raft
 /** Measures seconds in a checkout. */
 type Timer = (root: string) => Promise<number>;
 
-const runLab = (root: string, command: string, exitCode = 0) =>
-  execa(process.execPath, ['bin/lab.mjs', ...command.split(' ')], {
-    cwd: root,
-    reject: exitCode === 0,
-  });
+const runLab = (root: string, command: string) =>
+  execa(process.execPath, ['bin/lab.mjs', ...command.split(' ')], { cwd: root });
 
-const timeCommand =
-  (command: string, exitCode?: number): Timer =>
-  async (root) =>
-    (await runLab(root, command, exitCode)).durationMs / 1000;
+const timeCommand = async (root: string, command: string) =>
+  (await runLab(root, command)).durationMs / 1000;
 
-function putIntoWork(root: string, slug: string, folder = join(root, 'solutions', slug)): void {
+/** The row for unchanged work comes right after that of the first test, whose runs it finds. */
+const testRows = (slug: string): [string, Timer][] => [
+  [
+    `lab test ${slug}`,
+    (root) => {
+      rmSync(join(root, '.lab', 'cache'), { recursive: true, force: true });
+      return timeCommand(root, `test ${slug}`);
+    },
+  ],
+  [`lab test ${slug}, unchanged`, (root) => timeCommand(root, `test ${slug}`)],
+];
+
+const gradeRow = (slug: string): [string, Timer] => [
+  `lab grade on ${slug}, CPU`,
+  (root) => cpuSecondsOf(() => runLab(root, `grade work/${slug} --lab ${slug}`)),
+];
+
+function putIntoWork(root: string, slug: string): void {
+  const folder = join(root, 'solutions', slug);
   const exclude = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
   for (const name of globSync('*.ts', { cwd: folder, exclude }))
     writeFileSync(join(root, 'work', slug, name), readFileSync(join(folder, name)));
 }
 
-const ROWS: Record<string, Timer | undefined> = {
-  'lab list': timeCommand('list'),
-  ...Object.fromEntries(LABS.map((slug) => [`lab test ${slug}`, timeCommand(`test ${slug}`)])),
-  'lab grade on payments': timeCommand('grade work/payments --lab payments'),
+const ROWS: Record<string, Timer> = {
+  'lab list': (root) => timeCommand(root, 'list'),
+  ...Object.fromEntries(LABS.flatMap(testRows)),
+  ...Object.fromEntries(['payments', 'raft', 'sharded-kv'].map(gradeRow)),
   'a save, --watch, part A passes': (root) => timeWatch(root, 'passed'),
   'a save, --watch, a step fails': (root) => timeWatch(root, 'failed'),
   'a save, lab open, a step fails': timeOpen,
@@ -74,9 +88,9 @@ const [baselineRoot, currentRoot] = [
   await checkOut('after', stashCommit || 'HEAD'),
 ];
 
-printRow(`wall seconds, medians of ${PAIRS} pairs`, [COMMIT.slice(0, 9), 'now', 'ratio']);
+printRow(`seconds, medians of ${PAIRS} pairs`, [COMMIT.slice(0, 9), 'now', 'ratio']);
 for (const [title, measureSeconds] of Object.entries(ROWS)) {
-  if (measureSeconds === undefined || !new RegExp(ONLY).test(title)) continue;
+  if (!new RegExp(ONLY).test(title)) continue;
   const pairs: (readonly [number, number, number])[] = [];
   while (pairs.length < Number(PAIRS)) {
     const [baselineSeconds, currentSeconds] = [
