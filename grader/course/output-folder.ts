@@ -11,9 +11,10 @@ import {
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { makeFolders, writeAtomically } from '../os/files.ts';
+import { makeFolders, writeError } from '../os/files.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 
 /** Contents by path, relative to the folder. `undefined` says that there is to be no such file. */
@@ -44,17 +45,15 @@ export async function updateFolder(out: string, files: FileChanges): Promise<voi
       if (stats && !name.startsWith('.')) keepCopy(out, name);
       if (contents === undefined) return () => rmSync(file, { force: true });
       try {
-        writeAtomically(stagedFile, contents);
+        writeFileSync(stagedFile, contents, { flush: true });
       } catch (error) {
-        throw new Error(
-          (error as Error).message.replace(stagedFile, () => file),
-          { cause: error },
-        );
+        throw writeError(file, error);
       }
       if (stats) chmodSync(stagedFile, stats.mode);
       return () => renameSync(stagedFile, file);
     });
-    for (const [name] of changes) makeFolders(dirname(join(out, name)));
+    for (const folder of new Set(changes.map(([name]) => dirname(name))))
+      makeFolders(join(out, folder));
     for (const step of steps) step();
   }, out);
 }

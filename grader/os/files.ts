@@ -78,7 +78,7 @@ export function writeAtomically(file: string, content: Content): void {
         existingStats && existingStats.mode & 0o777,
       );
   } catch (error) {
-    throw new Error(`${file} cannot be written: ${reasonOf(error)}`, { cause: error });
+    throw writeError(file, error);
   }
 }
 
@@ -125,8 +125,11 @@ function fsyncFolder(folder: string): void {
   }
 }
 
-/** The reason alone, such as `ENOSPC: no space left on device`, without the temporary name. */
-const reasonOf = (error: unknown) => (error as Error).message.replace(/, \w+( '.*)?$/s, '');
+/** Names `file` and the reason, such as `ENOSPC: no space left on device`, but no temporary file. */
+export function writeError(file: string, cause: unknown): Error {
+  const reason = (cause as Error).message.replace(/, \w+( '.*)?$/s, '');
+  return new Error(`${file} cannot be written: ${reason}`, { cause });
+}
 
 /** Reads a text file with `decodeText`. @throws {Error} as `readFileSync` does */
 export const readText = (file: string): string => decodeText(readFileSync(file));
