@@ -38,6 +38,19 @@ function linesIn(folders: readonly string[], isWanted = isSource): Set<string> {
   return new Set(keys.filter(({ length }) => length >= LINE_CHARS_MIN));
 }
 
+/** Returns a function that finds the lines which a piece of a page contains, in one pass over it. */
+function finderOf(lines: Set<string>): (html: string) => string[] {
+  const byStart = Map.groupBy(lines, (line) => line.slice(0, LINE_CHARS_MIN));
+  return (html) => {
+    const key = keyOf(html);
+    const found = new Set<string>();
+    for (let i = 0; i + LINE_CHARS_MIN <= key.length; i++)
+      for (const line of byStart.get(key.slice(i, i + LINE_CHARS_MIN)) ?? [])
+        if (key.startsWith(line, i)) found.add(line);
+    return [...found];
+  };
+}
+
 export type Secrets = Awaited<ReturnType<typeof findSecrets>>;
 
 /** `runs` are those of the notes. A student may have taken a hidden seed for one from a report. */
@@ -68,7 +81,8 @@ export async function findSecrets(
   const isReference = (name: string) => isSource(name) && !/^(alternatives\/|mutants)/.test(name);
   const reference = linesIn(slugs.map(solutionFolder), isReference).difference(given);
   const own = linesIn([join(root, 'work')]).difference(given);
-  const quotedOf = (lines: Set<string>, key: string) => [...lines].filter((l) => key.includes(l));
+  const ownLinesIn = finderOf(own);
+  const referenceLinesIn = finderOf(reference);
 
   /** Keeps only the last name of a path, and no seed beyond the public ones. */
   const scrub = (text: string, keepsPlaces = mayQuote) =>
@@ -93,13 +107,12 @@ export async function findSecrets(
           all.every((s) => s.hidden || s.title !== title);
         return all.some(({ hidden, id, title }) => hidden && (ids.includes(id) || isNamed(title)));
       }),
-    hasSourceLine: (html: string) =>
-      [own, reference].some((lines) => quotedOf(lines, keyOf(html)).length > 0),
+    hasSourceLine: (html: string) => ownLinesIn(html).length + referenceLinesIn(html).length > 0,
     /** Whether a piece of a page has lines of a reference, unless they are few and the learner's too. */
     isFromReference(html: string, pageHtml: string) {
-      const lines = quotedOf(reference, keyOf(html));
+      const lines = referenceLinesIn(html);
       if (lines.length === 0) return false;
-      const areMany = quotedOf(reference, keyOf(pageHtml)).length > REFERENCE_LINES_MAX;
+      const areMany = referenceLinesIn(pageHtml).length > REFERENCE_LINES_MAX;
       return areMany || lines.some((line) => !own.has(line));
     },
     /** The run without its seed, and without the program's lines, function names and log. */
