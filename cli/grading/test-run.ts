@@ -158,7 +158,7 @@ function passedLastTime(root: string, { slug }: Lab): string[] {
 }
 
 const describeEarlierFailure = (id: string, laterId: string) =>
-  `${id} passed before, but now fails too. It comes before ${laterId}, so begin with it:`;
+  `${id} fails too, and it comes before ${laterId}, so begin with it:`;
 
 function shortOutcomeLines({ style }: Ui, lab: ShownLab, report: Report): string[] {
   if (report.problems.length > 0) return problemLines(report.problems, style);
