@@ -1,2 +1,2 @@
 /** Must match package.json. `lab --version` prints it, and results are stamped with it. */
-export const VERSION = '1.0.0';
+export const VERSION = '2.0.0';
