@@ -115,3 +115,12 @@ it.each([undefined, ...tracks.map(({ name }) => name)])(
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
   },
 );
+
+it.each([{}, { all: true }])('the list %j names the other languages of a lab', async (options) => {
+  const lines: string[] = [];
+  await list.run({ ...ui, out: (...more) => void lines.push(...more) }, options);
+  const rowOf = (slug: string) => lines.find((line) => line.startsWith(`  ${slug} `));
+  expect(rowOf('kv-server')).toContain('A key-value server and a lock (+ Go, Python)');
+  expect(rowOf('sharded-kv')).toContain('(+ Go in part)');
+  expect(rowOf('clocks')).not.toContain('(');
+});

@@ -41,7 +41,7 @@ export function formatTrack(track: TrackProgress, ui: Ui): string[] {
 }
 
 /** A lab in one line: its points once it is begun, and until then its hours. */
-export function formatTaskRow(task: Task, { style }: Ui): string {
+export function formatTaskRow(task: Task, { style }: Ui, note = ''): string {
   const { name, lab, hours, status, isStarted, best } = task;
   // Beside a number of steps, a bare fraction would read as steps.
   const unit = hasWholeParts(task) ? '' : ' points';
@@ -49,7 +49,8 @@ export function formatTaskRow(task: Task, { style }: Ui): string {
   const scope = describeScope(task);
   const label = name.padEnd(NAME_COLUMNS - 1);
   const room = COLUMNS - label.length - figure.length - 5;
-  const title = truncate(scope ? `${scope}: ${lab.title}` : lab.title, room).padEnd(room);
+  const fullTitle = scope ? `${scope}: ${lab.title}` : lab.title;
+  const title = (truncate(fullTitle, room - note.length) + note).padEnd(room);
   const mark = status !== 'done' && isStarted ? '>' : markOf(status === 'done');
   return `${mark} ${style.colours.bold(label)} ${title}  ${figure}`;
 }

@@ -1,5 +1,7 @@
 /** Formats the syllabus with the student's progress, for a terminal or as a Markdown table. */
 import { course, outages, workspaceLabs } from '../../grader/lab/catalog.ts';
+import { isForeign, LANGUAGES } from '../../grader/lab/language.ts';
+import { allowedLanguagesOf, partsLackingIn } from '../../grader/lab/language-offer.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { assignmentsOf, type Progress, type Task } from '../../grader/progress/progress.ts';
 import type { State } from '../../grader/progress/state.ts';
@@ -56,7 +58,23 @@ export function formatShortSyllabus({ labs, current }: Progress, ui: Ui): string
     ...labs.toReversed(),
   ]);
   const chosen = new Set(byInterest.values().take(SHORT_LIST_LABS));
-  return labs.filter((task) => chosen.has(task)).map((task) => formatTaskRow(task, ui));
+  // A language is chosen at the start of a lab. After that, the row needs the room for the points.
+  const noteOf = (task: Task) => (task.isStarted || task.best > 0 ? '' : languagesNote(task));
+  return labs
+    .filter((task) => chosen.has(task))
+    .map((task) => formatTaskRow(task, ui, noteOf(task)));
+}
+
+/** Follows the title of a lab that can be solved in other languages than TypeScript. */
+function languagesNote({ lab }: Task): string {
+  const languages = allowedLanguagesOf(lab);
+  const titles = languages
+    .filter(isForeign)
+    .map(
+      (name) => LANGUAGES[name].title + (partsLackingIn(name, lab).length > 0 ? ' in part' : ''),
+    );
+  if (titles.length === 0) return '';
+  return ` (${languages.includes('typescript') ? '+' : 'only'} ${titles.join(', ')})`;
 }
 
 const isCustom = ({ name }: Task) => workspaceLabs.some(({ slug }) => slug === name);
@@ -68,7 +86,10 @@ export function formatSyllabus({ labs }: Progress, { style }: Ui): string[] {
   return labs.flatMap((task) => {
     const { lab, status, isStarted, best } = task;
     const mark = status === 'done' ? '✓' : isStarted ? '>' : ' ';
-    const [title = '', ...titleOverflow] = wrap(lab.title, 78 - margin.length);
+    const [title = '', ...titleOverflow] = wrap(
+      lab.title + languagesNote(task),
+      78 - margin.length,
+    );
     const summary = wrap(lab.summary, 78 - margin.length);
     const score = isStarted || best > 0 ? formatScore(task, ' points') : 'not started';
     const details = [`${score}, ${formatHours(lab.hours)}`];

@@ -21,7 +21,10 @@ export interface CourseOutline {
 }
 
 export interface LabOutline
-  extends Pick<Lab, 'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses' | 'lackingParts'> {
+  extends Pick<
+    Lab,
+    'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses' | 'lackingParts' | 'courseLanguages'
+  > {
   readonly hasQuestions: boolean;
   readonly parts: readonly PartOutline[];
 }
@@ -65,7 +68,7 @@ export interface TrackOutline {
 }
 
 export function outlineLab(lab: Lab): LabOutline {
-  const { slug, title, summary, hours, on, uses, lackingParts } = lab;
+  const { slug, title, summary, hours, on, uses, lackingParts, courseLanguages } = lab;
   const parts = lab.parts.map((part) => ({
     id: part.id,
     title: part.title,
@@ -75,7 +78,11 @@ export function outlineLab(lab: Lab): LabOutline {
     explain: part.explain && { points: part.explain.points },
   }));
   const outline = { slug, title, summary, hours, on, uses, hasQuestions: hasQuestions(lab), parts };
-  return lackingParts ? { ...outline, lackingParts } : outline;
+  return {
+    ...outline,
+    ...(lackingParts && { lackingParts }),
+    ...(courseLanguages && { courseLanguages }),
+  };
 }
 
 /**
