@@ -15,6 +15,12 @@ import type { HistoryJob } from './thread.ts';
 /** The memory that a thread needs before it has read anything. */
 const THREAD_OVERHEAD_MB = 64;
 
+/**
+ * The operations of a history live until the end. V8 stops copying such objects from the young heap
+ * only once that heap has reached its limit, so a low limit saves time.
+ */
+const YOUNG_HEAP_MB = 12;
+
 export async function checkInWorker(
   file: string,
   options: CheckHistoryOptions,
@@ -25,6 +31,7 @@ export async function checkInWorker(
     {
       file: join(ROOT, 'dist', 'cli', 'histories', 'thread.js'),
       heapMb: memoryMb,
+      youngHeapMb: YOUNG_HEAP_MB,
       rssGrowthMb: memoryMb + THREAD_OVERHEAD_MB,
       timeoutMs: timeoutSeconds && timeoutSeconds * 1000,
     },

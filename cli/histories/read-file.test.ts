@@ -11,3 +11,11 @@ test('unpacks a gzip stream whose first byte arrives alone', async () => {
   }
   expect(await text(gunzipIfNeeded(chunks()))).toBe('a history');
 });
+
+test('unpacks a gzip stream whose chunks share one buffer', async () => {
+  async function* chunks(): AsyncGenerator<Buffer> {
+    const buffer = Buffer.alloc(1);
+    for (const byte of gzipSync('a history')) yield buffer.fill(byte);
+  }
+  expect(await text(gunzipIfNeeded(chunks()))).toBe('a history');
+});

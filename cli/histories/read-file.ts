@@ -33,6 +33,7 @@ export async function readInto(
   reader.push(decodePiece(new Uint8Array(), true));
 }
 
+/** Each chunk is overwritten by the next. New buffers would make V8 collect garbage more often. */
 async function* readChunks(
   file: string,
   onProgress: (text: string) => void,
@@ -42,11 +43,12 @@ async function* readChunks(
   try {
     if (file !== STANDARD_INPUT) descriptor = openSync(file, 'r');
     const totalMb = megabytes(fstatSync(descriptor).size);
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
     let readBytes = 0;
     for (
-      let chunk = await readChunk(descriptor);
+      let chunk = await readChunk(descriptor, buffer);
       chunk.length > 0;
-      chunk = await readChunk(descriptor)
+      chunk = await readChunk(descriptor, buffer)
     ) {
       const previousMb = megabytes(readBytes);
       readBytes += chunk.length;
@@ -65,8 +67,7 @@ async function* readChunks(
 }
 
 /** Node makes a piped standard input non-blocking, so an empty pipe gives EAGAIN and is retried. */
-async function readChunk(descriptor: number): Promise<Buffer> {
-  const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
+async function readChunk(descriptor: number, buffer: Buffer): Promise<Buffer> {
   for (;;) {
     try {
       return buffer.subarray(0, readSync(descriptor, buffer));
@@ -87,11 +88,15 @@ export async function* gunzipIfNeeded(chunks: AsyncGenerator<Buffer>): AsyncGene
     yield first;
     yield* chunks;
   }
+  // A stream reads ahead, so it needs copies.
+  async function* copies() {
+    for await (const chunk of allChunks()) yield Buffer.from(chunk);
+  }
   try {
     // A pipe may deliver the first byte alone. That suffices, as no text begins with 0x1f.
     const isGzip = first[0] === 0x1f && (first.length === 1 || first[1] === 0x8b);
     // The callback can ignore errors, because iterating the last stream throws them too.
-    yield* isGzip ? pipeline(Readable.from(allChunks()), createGunzip(), () => {}) : allChunks();
+    yield* isGzip ? pipeline(Readable.from(copies()), createGunzip(), () => {}) : allChunks();
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const problem = `it is packed with gzip, but cannot be unpacked: ${(error as Error).message}`;

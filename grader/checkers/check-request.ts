@@ -136,10 +136,10 @@ function fileRequest(
       spec: { ...spec, initial: values.internNullable(spec.initial) },
     };
   }
-  const withoutInvocation = raw.find(({ lacksInvocation }) => lacksInvocation);
-  if (withoutInvocation !== undefined && spec.model !== 'bank') {
+  // Either all operations of a file have an invocation, or none has.
+  if (raw[0]?.lacksInvocation && spec.model !== 'bank') {
     const problem = 'the file has only ends of operations; this model needs their beginnings, too';
-    throw new HistoryError(withoutInvocation.line, `${problem} (:type :invoke)`);
+    throw new HistoryError(raw[0].line, `${problem} (:type :invoke)`);
   }
   return isBuiltInModelSpec(spec) || isInvariantSpec(spec)
     ? builtInRequest(flattenInputs(raw), spec, source)

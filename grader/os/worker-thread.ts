@@ -15,6 +15,8 @@ export interface ThreadOptions {
   /** @default a copy of this process's environment */
   readonly env?: NodeJS.ProcessEnv;
   readonly heapMb: number;
+  /** The part of the heap for new objects. @default what V8 chooses */
+  readonly youngHeapMb?: number;
   readonly stackMb?: number;
   /** How much the process may grow during a job. Unlike `heapMb`, it covers typed arrays. */
   readonly rssGrowthMb?: number;
@@ -107,8 +109,12 @@ export class WorkerThread<Job, Result, Event = never> {
   }
 
   #start(): Worker {
-    const { file, workerData, env, heapMb, stackMb } = this.#options;
-    const resourceLimits = { maxOldGenerationSizeMb: heapMb, stackSizeMb: stackMb };
+    const { file, workerData, env, heapMb, youngHeapMb, stackMb } = this.#options;
+    const resourceLimits = {
+      maxOldGenerationSizeMb: heapMb,
+      maxYoungGenerationSizeMb: youngHeapMb,
+      stackSizeMb: stackMb,
+    };
     const worker = new Worker(file, { workerData, env, resourceLimits });
     // A terminated thread may still emit events. They must not end the job of its successor.
     const isCurrent = () => this.#worker === worker;

@@ -27,12 +27,36 @@ interface Process {
   notBefore: number;
 }
 
+/** The line of each event. Most events are on the line after the last, so only jumps are stored. */
+class EventLines {
+  count = 0;
+  hasSharedLine = false;
+  #lastLine = -1;
+  readonly #eventsAfterJumps: number[] = [];
+  readonly #linesAfterJumps: number[] = [];
+
+  /** Returns the index of the event. */
+  add(line: number): number {
+    if (line !== this.#lastLine + 1) {
+      this.hasSharedLine ||= line === this.#lastLine;
+      this.#eventsAfterJumps.push(this.count);
+      this.#linesAfterJumps.push(line);
+    }
+    this.#lastLine = line;
+    return this.count++;
+  }
+
+  lineOf(event: number): number {
+    const jump = partitionPoint(this.#eventsAfterJumps, (other) => other <= event) - 1;
+    return this.#linesAfterJumps[jump]! + event - this.#eventsAfterJumps[jump]!;
+  }
+}
+
 export class EventPairer {
   readonly #onCompleted: ((operation: RawOperation) => void) | undefined;
   readonly #operations: RawOperation[] = [];
   readonly #annotations: Annotation[] = [];
-  /** event → its line */
-  readonly #lines: number[] = [];
+  readonly #lines = new EventLines();
   readonly #processes = new Map<unknown, Process>();
   readonly #order = new EventOrder();
   /** The events before the first invocation. If none follows, they are the history. */
@@ -66,7 +90,7 @@ export class EventPairer {
     const { type, line } = event;
     if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info')
       throw new HistoryError(line, `the type is "${type}"; expected invoke, ok, fail, info`);
-    const at = this.#lines.push(line) - 1;
+    const at = this.#lines.add(line);
     if (this.#eventsBeforeFirstInvoke !== undefined) {
       if (type !== 'invoke') {
         this.#eventsBeforeFirstInvoke.push(event);
@@ -82,7 +106,7 @@ export class EventPairer {
 
   /** Adds an event of the nemesis, between those of the clients. */
   annotate(text: string): void {
-    this.#annotations.push({ at: this.#lines.length - 0.5, text: truncate(text.trim(), 200) });
+    this.#annotations.push({ at: this.#lines.count - 0.5, text: truncate(text.trim(), 200) });
   }
 
   /** An operation that has ended with `info`, or not at all, is indeterminate. */
@@ -92,12 +116,12 @@ export class EventPairer {
     const operations = this.#eventsBeforeFirstInvoke
       ? fromCompletionsOnly(this.#eventsBeforeFirstInvoke)
       : this.#operations;
-    for (const operation of operations)
-      if (operation.outcome === 'unknown') operation.returnAt = Number.POSITIVE_INFINITY;
+    for (const { pending } of this.#processes.values())
+      if (pending !== undefined) pending.returnAt = Number.POSITIVE_INFINITY;
     // Fractional times come from operations that were split, such as a drain.
     const eventAt = (time: number) => Math.max(0, Math.round(time));
-    if (lines.every((line, i) => line !== lines[i + 1])) {
-      const showTime = (time: number) => `line ${lines[eventAt(time)]}`;
+    if (!lines.hasSharedLine) {
+      const showTime = (time: number) => `line ${lines.lineOf(eventAt(time))}`;
       return { operations, annotations, times: 'lines', showTime };
     }
     const showTime = (time: number) =>
@@ -137,8 +161,8 @@ export class EventPairer {
       result: undefined,
       outcome: 'unknown',
       callAt: at,
-      // Infinity would make V8 box this field in all operations, so `finish` sets it only on
-      // indeterminate ones.
+      // Infinity would make V8 box this field in all operations, so it is set only on those
+      // that turn out to be indeterminate.
       returnAt: at,
     };
     this.#operations.push(process.pending);
@@ -169,7 +193,10 @@ export class EventPairer {
       }
       operation.key = key;
     }
-    if (type === 'info') return;
+    if (type === 'info') {
+      operation.returnAt = Number.POSITIVE_INFINITY;
+      return;
+    }
     this.#order.complete(event, process.notBefore);
     operation.outcome = type === 'ok' ? 'ok' : 'fail';
     operation.result = event.value;

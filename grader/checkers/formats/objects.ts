@@ -157,9 +157,9 @@ const asString = (value: unknown): string =>
 export const kvReaderFor = (initial: unknown) => keepingWords(plainKvReader(initial), KV_WORDING);
 
 function plainKvReader(initial: unknown): ModelReader<string, KvInput, KvOutput> {
-  /** All gets of a key share their input. */
-  const gets = new Map<string, KvInput>();
-  const getOf = (key: string): KvInput => ({ kind: 'get', key });
+  /** key → its last get. Later gets share its input, and its output while the value is the same. */
+  const lastGets = new Map<string, { readonly input: KvInput; output: KvOutput }>();
+  const firstGet = (key: string) => ({ input: { kind: 'get', key } as const, output: {} });
   return {
     model: { ...kv, initial: asString(initial) },
     read(raw, key) {
@@ -167,7 +167,9 @@ function plainKvReader(initial: unknown): ModelReader<string, KvInput, KvOutput>
       if (f === 'get' || f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
         const value = asString(requireField(raw, 'result'));
-        return operationOf(raw, gets.getOrInsertComputed(key, getOf), { value });
+        const get = lastGets.getOrInsertComputed(key, firstGet);
+        if (get.output.value !== value) get.output = { value };
+        return operationOf(raw, get.input, get.output);
       }
       if (f === 'put' || f === 'write' || f === 'append') {
         const value = asString(requireField(raw, 'argument'));

@@ -43,11 +43,14 @@ function proposeOrder<State, Input, Output>(
   const reads: Operation<Input, Output>[] = [];
   /** read → the number of writes that were recorded before it */
   const writeCounts: number[] = [];
-  for (const operation of operations) {
+  // The operations of a key lie far apart in memory. Short loops let the CPU fetch many at once.
+  const outputs = operations.map(knownOutput);
+  const areReads = operations.map(({ input }, i) => model.isRead?.(input, outputs[i]));
+  for (let i = 0; i < operations.length; i++) {
+    const operation = operations[i]!;
     const { input, outcome, callAt, returnAt } = operation;
-    const output = knownOutput(operation);
-    if (!model.isRead?.(input, output)) {
-      const value = model.isBlind?.(input) ? model.leaves?.(input, output) : undefined;
+    if (!areReads[i]) {
+      const value = model.isBlind?.(input) ? model.leaves?.(input, outputs[i]) : undefined;
       if (value === undefined) return undefined;
       clusters.push({
         value,
