@@ -80,7 +80,9 @@ export async function gradeAndPrint(
 
 /** Says why a test took no time, if it needed no run. */
 export const rememberedNotice = ({ style }: Ui, { memory }: Pick<GradeOptions, 'memory'>) =>
-  memory?.hasSufficed ? [style.colours.dim('Not run again: this code was tested before.')] : [];
+  memory?.hasSufficed
+    ? [style.colours.dim('Not run again: code that does the same was tested before.')]
+    : [];
 
 /**
  * Lists the ignored files of a submission by reason, as the student may expect them to be graded.

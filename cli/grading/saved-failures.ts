@@ -1,5 +1,5 @@
 /** Replays saved failures in watch mode, which gives a verdict long before all seeds have run. */
-import { recall } from '../../grader/grading/memory.ts';
+import { memoryOfRuns, recall } from '../../grader/grading/memory.ts';
 import { asSimulated, isSimulated } from '../../grader/lab/lab.ts';
 import { ensureLabState, recordFailures } from '../../grader/progress/state.ts';
 import { dependsOnMachine, type Verdict } from '../../grader/results/report.ts';
@@ -52,7 +52,12 @@ async function replaySavedFailure(
       })
     ).result;
   const key = ['replayed', scenario, seed, plan];
-  const result = await recall(memory, key, replay, (r) => !dependsOnMachine(r)).catch((error) => {
+  const result = await recall(
+    memoryOfRuns(memory, scenario),
+    key,
+    replay,
+    (r) => !dependsOnMachine(r),
+  ).catch((error) => {
     if (error instanceof ObsoleteFailureError) ui.out(error.message);
     // Build problems are ignored here, because the grading that follows reports them.
     else if (!(error instanceof SubmissionBuildError)) throw error;

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Memory, recall } from '../../grader/grading/memory.ts';
+import { type Memory, memoryOfRuns, recall } from '../../grader/grading/memory.ts';
 import type { SubmissionSessionOptions } from '../../grader/grading/replay.ts';
 import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { isForeign, languageOf } from '../../grader/lab/language.ts';
@@ -42,7 +42,8 @@ export async function describeStubs(
       return { ids: probesIn(trace) ?? [], isLasting: !dependsOnMachine(result) };
     };
     const key = ['stubs', scenario, seed, hash('sha256', JSON.stringify(texts))];
-    return (await recall(memory, key, probe, ({ isLasting }) => isLasting)).ids;
+    return (await recall(memoryOfRuns(memory, scenario), key, probe, ({ isLasting }) => isLasting))
+      .ids;
   };
   return describeNeededStubs({
     scenario,

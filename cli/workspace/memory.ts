@@ -7,7 +7,13 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Memory } from '../../grader/grading/memory.ts';
 import type { SubmissionSessionOptions } from '../../grader/grading/replay.ts';
-import { isServerLab, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
+import {
+  findScenario,
+  isServerLab,
+  isSimulated,
+  type Lab,
+  scenariosOf,
+} from '../../grader/lab/lab.ts';
 import { isForeign, type Language, languageOf } from '../../grader/lab/language.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import { TOOLCHAINS } from '../../grader/languages/toolchains.ts';
@@ -52,6 +58,7 @@ export async function openMemory(
         scenariosOf(lab).map(({ id }) => id),
       ),
       ofCode: shelfOf,
+      covers: (scenario) => !isSimulated(lab) || findScenario(lab, scenario) !== undefined,
       isCurrent() {
         try {
           return JSON.stringify(readSources()) === JSON.stringify(sources);

@@ -23,6 +23,8 @@ export interface Memory {
   ofCode(code: string): Shelf;
   /** Whether the sources are still those that `ofSources` is about. */
   isCurrent(): boolean;
+  /** Whether the runs of a scenario depend on nothing else. A student's own can read any file. */
+  covers(scenario: string): boolean;
   /** Whether a grading has used the memory, and has needed no run so far. */
   hasSufficed?: boolean;
 }
@@ -48,13 +50,17 @@ export async function recall<Value>(
   return value;
 }
 
+/** The memory for what is computed from the runs of a scenario, if they may be remembered. */
+export const memoryOfRuns = (memory: Memory | undefined, scenario: string) =>
+  memory?.covers(scenario) ? memory : undefined;
+
 export const recallShrunk = (
   memory: Memory,
   { scenario, seed, budget }: { scenario: string; seed: number; budget?: number | undefined },
   shrink: () => Promise<ShrinkResult | undefined>,
 ) =>
   recall(
-    memory,
+    memoryOfRuns(memory, scenario),
     ['shrunk', scenario, seed, budget],
     shrink,
     ({ finding }) => !dependsOnMachine({ verdict: 'failed', finding }),
@@ -65,7 +71,13 @@ export const recallLeads = (
   memory: Memory | undefined,
   { scenario, seed, plan }: RunToReplay,
   describe: () => Promise<string[]>,
-) => recall(memory, ['leads', scenario, seed, plan], describe, (lines) => lines.length > 1);
+) =>
+  recall(
+    memoryOfRuns(memory, scenario),
+    ['leads', scenario, seed, plan],
+    describe,
+    (lines) => lines.length > 1,
+  );
 
 /**
  * Answers change a sheet only if one of them is outdated, so a new answer runs nothing.

@@ -16,7 +16,12 @@ const failed = (kind: Finding['kind'], ruleId: string): Partial<SeedResult> => (
 /** The memories of several versions of the sources, which all build to the same code. */
 function memories() {
   const ofCode = new Map<string, unknown>();
-  return (): Memory => ({ ofSources: new Map(), ofCode: () => ofCode, isCurrent: () => true });
+  return (): Memory => ({
+    ofSources: new Map(),
+    ofCode: () => ofCode,
+    isCurrent: () => true,
+    covers: () => true,
+  });
 }
 
 /** Asks a new runner for these seeds, and returns those of its results and those that were run. */

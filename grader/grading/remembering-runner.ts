@@ -47,7 +47,7 @@ export function rememberingRunner(
       | undefined;
 
   function remember(scenario: string, result: SeedResult): void {
-    if (dependsOnMachine(result)) return;
+    if (dependsOnMachine(result) || !memory.covers(scenario)) return;
     const isOfCode =
       result.verdict === 'passed' && labIds.has(scenario) && !LOCATION.test(JSON.stringify(result));
     (isOfCode ? ofCode : ofSources).set(`${scenario} ${result.seed}`, result);

@@ -1,5 +1,5 @@
 /** `lab test` repeats no run of unchanged code, and marks do not depend on what it remembers. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { openMemory } from '../../cli/workspace/memory.ts';
@@ -47,6 +47,20 @@ describe('the memory of runs', LONG, () => {
   test('keeps the passes when a comment is edited, and says so', async () => {
     save(`// One more line.\n${SOLUTION}`);
     expect(await run('test payments')).toMatch(NOTICE);
+  });
+
+  test('has no run of an own scenario, which can read anything', async () => {
+    save(SOLUTION);
+    const file = join(work(), 'my.scenarios.ts');
+    const data = join(folder(), 'data.txt');
+    const check = `assert.equal(fs.readFileSync(${JSON.stringify(data)}, 'utf8'), 'right')`;
+    const imports = "import assert from 'node:assert';\nimport fs from 'node:fs';";
+    writeFileSync(file, `${imports}\nexport default [{ title: 'reads', run: () => ${check} }];`);
+    for (const text of ['right', 'wrong', 'right']) {
+      writeFileSync(data, text);
+      expect(await run('test payments M1', text === 'right' ? 0 : 1)).not.toContain(NOTICE);
+    }
+    rmSync(file);
   });
 
   test('that is forged deceives only the student', async () => {

@@ -24,4 +24,6 @@ export const memoryOf = (lab: string, submission: object): Memory => ({
   ofSources: shelfOf(lab, submission),
   ofCode: (code) => shelfOf(lab, code),
   isCurrent: () => true,
+  // A student's own scenarios are steered ones here, which are data.
+  covers: () => true,
 });
