@@ -140,7 +140,11 @@ export async function runTestCommand(
     if (!countsAsScore(lab, request)) ui.out('', UNSCORED_NOTICE);
     if (findDrill() === undefined)
       ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
-    else ui.out('', `No run shows the bug. It is repaired if the command in ${DRILL_FILE} passes.`);
+    else
+      ui.out(
+        '',
+        `No run shows the bug. If this was the test of ${DRILL_FILE}, you have repaired it.`,
+      );
   }
   return exitCodeOf(report);
 }

@@ -2,6 +2,7 @@
  * Progress output: one line that is redrawn on a terminal, or an occasional line in a pipe or log.
  * It always goes to stderr, so that results can be piped.
  */
+import { fstatSync } from 'node:fs';
 import type { GradingProgress } from '../../grader/grading/options.ts';
 
 const BAR_CELLS = 24;
@@ -15,6 +16,10 @@ export interface ProgressTarget {
   write(text: string): unknown;
 }
 
+/** Output into a pipe may reach the same terminal at any moment, so no line may be left open there. */
+const standardError = (): ProgressTarget =>
+  fstatSync(1).isFIFO() ? { write: (text) => process.stderr.write(text) } : process.stderr;
+
 /** A rate-limited status line with arbitrary text. */
 export class StatusLine {
   readonly #target: ProgressTarget;
@@ -22,7 +27,7 @@ export class StatusLine {
   #lastDrawnMs: number;
   #isDrawn = false;
 
-  constructor(target: ProgressTarget = process.stderr, nowMs = () => performance.now()) {
+  constructor(target = standardError(), nowMs = () => performance.now()) {
     this.#target = target;
     this.#nowMs = nowMs;
     this.#lastDrawnMs = target.isTTY ? Number.NEGATIVE_INFINITY : nowMs();

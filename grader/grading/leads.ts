@@ -157,11 +157,11 @@ export async function describeLeads(
     const code =
       site.condition ?? session.sourceLine(formatSite(site))?.slice(site.column).trim() ?? '';
     const setsApart = failedCount * passedRuns > passedCount * failedRuns;
-    const remark = setsApart || passedRuns === 0 ? '' : ': it only ran late';
+    const passedText = `, and ${passedCount} of ${passedRuns} passed${setsApart ? '' : ': it only ran late'}`;
     return [
       `${formatSite(site)}  ${code}`,
       `    ${formatOutcome(lead)}${lead.countsTies ? ` ${TIE}` : ''}, last on ${node} at ${seconds(atMs)}`,
-      `    in ${failedCount} of ${plural(failedRuns, 'failed run')}, and ${passedCount} of ${passedRuns} passed${remark}`,
+      `    in ${failedCount} of ${plural(failedRuns, 'failed run')}${passedRuns === 0 ? '' : passedText}`,
     ];
   });
   const choice =
