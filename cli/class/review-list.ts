@@ -10,6 +10,7 @@ import { describeTime, type MarkedResult } from '../../grader/course/marks.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
 import type { GradedVersion } from '../../grader/course/results.ts';
 import { hasUndecided } from '../../grader/grading/assemble.ts';
+import { brokenScenarioIn, scenariosIn } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { plural, wrap } from '../../grader/results/text.ts';
 import { abbreviateList } from '../../grader/submission/abbreviate.ts';
@@ -36,6 +37,14 @@ function describeReadings({ terms, mark, otherReading }: MarkedResult): string {
     `commit ${commit?.id.slice(0, 7)} counts as of ${describeTime(terms, commit?.at ?? '')}: ${outcome(mark?.points, mark?.lateDays?.used)}.`,
     `As of ${describeTime(terms, commit?.otherAt ?? '')}: ${outcome(points, lateDays)}.`,
   ].join(' ');
+}
+
+function describeUndecided({ result }: MarkedResult): string {
+  const { report } = result;
+  const first =
+    report && (brokenScenarioIn(report) ?? scenariosIn(report).find((s) => s.firstBad?.undecided));
+  const [reason] = first?.firstBad?.undecided?.split('\n') ?? [];
+  return reason ? sanitizeLine(`${first?.id}: ${reason}`, 300) : describeMissingPoints(result);
 }
 
 /** 2 if the instructor must resolve something, and 3 if the grader or the machine is at fault. */
@@ -144,8 +153,17 @@ const CATEGORIES: readonly ReviewCategory[] = [
     exitCode: 3,
   },
   {
+    heading: 'without a mark, because the code of a scenario has thrown an error',
+    matches: ({ result: { report } }) => report !== undefined && !!brokenScenarioIn(report),
+    describe: describeUndecided,
+    advice: 'mend the scenario, and run this again; only cluster.check fails a student',
+    exitCode: 3,
+  },
+  {
     heading: 'undecided, through no fault of their own, and without a mark',
-    matches: ({ result: { report } }) => report !== undefined && hasUndecided(report),
+    matches: ({ result: { report } }) =>
+      report !== undefined && hasUndecided(report) && !brokenScenarioIn(report),
+    describe: describeUndecided,
     advice: 'run the same command again',
     exitCode: 3,
   },

@@ -1,5 +1,5 @@
 /** A regrade runs only the scenarios that have changed, and gives what a first grading would. */
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readResults } from '../../grader/course/results.ts';
@@ -27,6 +27,7 @@ function courseOf(assignment: string) {
   };
   const outcomeIn = (out: string) => ({
     results: readResults(path(`${out}/${assignment}/results.jsonl`)),
+    reports: globSync(`${out}/${assignment}/students/*/*.json`, { cwd: root() }).sort().map(read),
     tables: ['grades.csv', 'scenarios.csv'].map((name) => read(`${out}/${assignment}/${name}`)),
   });
   const regrade = async () => {
@@ -141,5 +142,12 @@ export default [
   test('runs that scenario after an edit of its helper in another folder', async () => {
     edit('course/helpers/wait.ts', '100', '200');
     expect((await regrade())?.[0]).toBe(1);
+  });
+
+  test('names the error of a scenario that throws, and does not ask for another try', async () => {
+    edit('course/hidden.ts', 'cluster.run(WAIT_MS)', 'cluster.nothing.here');
+    const output = await lab('batch class --seeds 2', { cwd: path(''), exitCode: 3 });
+    expect(output).toMatch(/ada: A50: the grader failed: TypeError/);
+    expect(output).toContain('do: mend the scenario');
   });
 });

@@ -24,7 +24,7 @@ import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { AnyScenario, Scenario } from '../../grader/lab/scenario.ts';
 import { describeShrinking } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
-import { GRADER_FAILED } from '../../grader/runners/simulation/run.ts';
+import { GRADER_FAILED } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';

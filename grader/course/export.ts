@@ -11,6 +11,7 @@ import { type DetailLevel, redactReport } from '../report/detail.ts';
 import { formatCsv } from '../report/formats/csv.ts';
 import { formatPrettyJson, withNotes } from '../report/formats/format.ts';
 import { html } from '../report/formats/html.ts';
+import { reportSchema } from '../report/schema.ts';
 import type { Report } from '../results/report.ts';
 import { classPage } from './class-page.ts';
 import { EditableFiles, UNEDITED_FOLDER } from './edits.ts';
@@ -151,7 +152,9 @@ function addStudentFiles(
     student: student.fullName || student.name,
     mark: mark ? `${formatMark(mark)} points` : isExcused ? 'excused' : 'no mark yet',
   };
-  const page = addFiles(report.lab, formatPrettyJson(report), html.write([report], metadata));
+  // The schema orders the fields, so a kept result is written like a new one.
+  const json = formatPrettyJson(reportSchema.parse(report));
+  const page = addFiles(report.lab, json, html.write([report], metadata));
   return (mark || isExcused) && page ? [{ markedResult, page, report, metadata }] : [];
 }
 

@@ -255,6 +255,13 @@ export interface Explanation {
   readonly problem?: string;
 }
 
+/** Begins the reason of a run that is undecided because the lab's or the grader's code threw. */
+export const GRADER_FAILED = 'the grader failed';
+
+/** The first scenario whose own code threw. Grading again does not help then. */
+export const brokenScenarioIn = (report: Report): ScenarioResult | undefined =>
+  scenariosIn(report).find(({ firstBad }) => firstBad?.undecided?.startsWith(GRADER_FAILED));
+
 /** The `where` of a problem that is no fault of the code: its language is not accepted. */
 export const REFUSED_LANGUAGE = '(language)';
 
