@@ -118,7 +118,8 @@ export async function runTestCommand(
   using _workers = options.watch || !rememberedBuildOf(memory) ? keepWorkersReady(jobs) : undefined;
   if (options.watch) {
     const { watch } = await import('./watch.ts');
-    return watch(
+    // Without `await`, the workers would be disposed at once.
+    return await watch(
       ui,
       { root, lab: courseLab, options: request, output, trackIds },
       watchActions(ui, root, lab),

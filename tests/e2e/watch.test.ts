@@ -1,11 +1,12 @@
 /** Runs the real `lab test --watch` in a temporary workspace, and edits files as a student does. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { ROOT, solutionFolder, WORKER_FILE } from '../../grader/os/paths.ts';
 import mutants from '../../solutions/kv-server/mutants.ts';
 
 const LAB = 'kv-server';
@@ -38,6 +39,11 @@ function startWatching(root: string, ...args: string[]) {
   }
   let resultCount = 0;
   return {
+    /** The process ids of its workers. */
+    async workers(): Promise<string> {
+      const args = ['-P', String(child.pid), '-f', WORKER_FILE];
+      return (await execa('pgrep', args, { reject: false })).stdout;
+    },
     /** Waits for the next complete result, and returns its text. */
     async nextResult(): Promise<string> {
       while (output.stdout.split(FOOTER).length <= resultCount + 1) {
@@ -108,4 +114,15 @@ test('a syntax error is reported, and watching goes on', { tags: ['long'] }, asy
   writeFileSync(file, correctSource);
   expect(await watcher.nextResult()).toContain('✓ A1');
   expect(await watcher.stop('SIGTERM')).toEqual({ code: 0, errors: '' });
+});
+
+test('a save is tested by the worker that is already warm', { tags: ['long'] }, async () => {
+  const { root, folder } = createWorkspace();
+  const watcher = startWatching(root, 'A1');
+  await watcher.nextResult();
+  const workers = await watcher.workers();
+  expect(workers).not.toBe('');
+  appendFileSync(join(folder, 'server.ts'), 'console.log(1);\n');
+  expect(await watcher.nextResult()).not.toContain('Not run again');
+  expect(await watcher.workers()).toBe(workers);
 });
