@@ -12,9 +12,8 @@ import { hasUndecided, problemReport } from '../grading/assemble.ts';
 import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
 import { type Lab, pointsOf, withoutQuestionPoints } from '../lab/lab.ts';
-import { ISOLATIONS } from '../os/isolation.ts';
 import { withNotes } from '../report/formats/format.ts';
-import { type Report, type ScenarioResult, scenariosIn } from '../results/report.ts';
+import { type Report, scenariosIn } from '../results/report.ts';
 import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
 import type { InvalidSubmission } from '../submission/errors.ts';
 import type { Submission } from '../submission/find.ts';
@@ -23,6 +22,7 @@ import { fingerprintsOf } from './copies.ts';
 import { filesToKeep, keptFolder, replaceKeptFiles } from './graded-files.ts';
 import { deduct, isAfterLastDay, penaltiesOf, type Terms } from './late.ts';
 import { hasKeptCopy, keepCopy, updateFolder } from './output-folder.ts';
+import { canReuse, unchangedResults } from './regrade.ts';
 import { RepositoryError } from './repository.ts';
 import {
   type FailureCause,
@@ -168,30 +168,6 @@ function inOrderOfLine(outcomes: readonly Outcome[], terms: Terms | undefined): 
   };
   const first = outcomes.reduce((a, b) => (markOf(b) > markOf(a) ? b : a));
   return [first, ...outcomes.filter((outcome) => outcome !== first)];
-}
-
-function canReuse({ report, conditions: old }: GradedVersion, current: GradingInputs): boolean {
-  if (report === undefined || hasUndecided(report)) return false;
-  // A result from a stricter isolation level is valid under this one.
-  const levelOf = ({ isolation = 'home' }: GradingInputs) => ISOLATIONS.indexOf(isolation);
-  return (
-    levelOf(old) >= levelOf(current) &&
-    isDeepStrictEqual({ ...old, isolation: current.isolation }, current)
-  );
-}
-
-/** The decided results of those scenarios that nothing has changed for. */
-function unchangedResults(
-  { report, conditions: old }: GradedVersion,
-  current: GradingInputs,
-): ScenarioResult[] {
-  // The hash of a scenario covers what matters to it of the grader and the assignment.
-  const commonOf = ({ grader, assignment, scenarios, ...common }: GradingInputs) => common;
-  if (report === undefined || !isDeepStrictEqual(commonOf(old), commonOf(current))) return [];
-  return scenariosIn(report).filter(({ id, verdict }) => {
-    const hash = old.scenarios?.[id];
-    return verdict !== 'undecided' && hash !== undefined && hash === current.scenarios?.[id];
-  });
 }
 
 class Batch {
