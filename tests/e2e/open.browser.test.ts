@@ -188,6 +188,8 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await page.locator('li', { hasText: 'mended A3' }).getByRole('button').click();
     const [editor, file] = [page.locator('textarea'), join(root(), 'notes', 'payments-a3.md')];
     const text = (await editor.inputValue()).replaceAll('[…]', `${MARKUP} #5 happened before #4.`);
+    let saves = 0;
+    page.on('request', (request) => request.url().endsWith('notes/write') && saves++);
     await editor.fill(text);
     await waitForText('no, #5 happened after #4');
     await expect.poll(() => readFileSync(file, 'utf8')).toBe(text);
@@ -195,6 +197,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await button('Play the run that failed').click();
     await page.waitForSelector('.row.fail');
     await button('← Back to the note').click();
+    expect(saves).toBe(1);
     writeFileSync(file, 'from an editor');
     await editor.pressSequentially('!');
     await waitForText('This note has been changed elsewhere');

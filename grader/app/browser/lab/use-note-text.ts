@@ -10,6 +10,8 @@ export function useNoteText(path: string, stored: string) {
   // Saves wait for each other, as each names the text that it replaces.
   const queue = useMemo(() => ({ last: Promise.resolve(), text: stored, newest: stored }), []);
   const edit = (edited: string) => {
+    // A browser may report one insertion as an event for each of its lines, all with the same text.
+    if (edited === queue.newest) return;
     setText(edited);
     queue.newest = edited;
     queue.last = queue.last
