@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -27,4 +27,10 @@ test('every version that is replaced or removed is kept', async () => {
   await update({ a: undefined });
   finishUpdates(out);
   expect(contents()).toEqual({ [join('replaced/1/a')]: 'old', [join('replaced/1/a.2')]: 'new' });
+});
+
+test('a folder goes with its last file', async () => {
+  await update({ 'b/c/d': 'new', 'b/e': 'new' });
+  await update({ 'b/c/d': undefined });
+  expect([existsSync(join(out, 'b/c')), existsSync(join(out, 'b'))]).toEqual([false, true]);
 });

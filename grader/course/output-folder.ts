@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeFolders, writeError } from '../os/files.ts';
+import { removeEmptyParents } from '../os/replace-files.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 
 /** Contents by path, relative to the folder. `undefined` says that there is to be no such file. */
@@ -55,6 +56,8 @@ export async function updateFolder(out: string, files: FileChanges): Promise<voi
     for (const folder of new Set(changes.map(([name]) => dirname(name))))
       makeFolders(join(out, folder));
     for (const step of steps) step();
+    for (const [name, contents] of changes)
+      if (contents === undefined) removeEmptyParents(out, name);
   }, out);
 }
 

@@ -54,7 +54,7 @@ export function replaceFiles(folder: string, changes: readonly FileChange[]): Pr
   });
 }
 
-function removeEmptyParents(folder: string, name: string): void {
+export function removeEmptyParents(folder: string, name: string): void {
   try {
     for (let parent = dirname(name); parent !== '.'; parent = dirname(parent))
       rmdirSync(join(folder, parent));
