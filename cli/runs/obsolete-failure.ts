@@ -5,6 +5,7 @@
 import { rulesOf } from '../../grader/lab/clause.ts';
 import { hintsOf, ruleKey } from '../../grader/lab/hints.ts';
 import { allPartsOf, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
+import { OWN_RULE, OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { scenariosChecking } from '../../grader/lab/rule-index.ts';
 import { exitCodeOf, type Step } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
@@ -27,12 +28,13 @@ export class ObsoleteFailureError extends UsageError {
 
 /** For the commands whose job is to show a run. No run took place, so nothing is decided. */
 export function showObsoleteFailure(ui: Ui, { message }: ObsoleteFailureError): number {
-  ui.out(message);
+  ui.out(message.replace(/(?<=^ {2}Test +)lab/m, ui.command));
   return exitCodeOf({ verdict: 'undecided' });
 }
 
-function absenceOf({ lab: slug, scenario }: KnownFailure, lab: Lab | undefined): string {
+function absenceOf({ lab: slug, scenario, ruleId }: KnownFailure, lab: Lab | undefined): string {
   if (lab === undefined) return `this course has no lab ${slug}`;
+  if (ruleId === OWN_RULE.id) return `${scenario} is no longer in ${OWN_SCENARIOS_FILE}`;
   return scenariosOf({ parts: allPartsOf(lab) }).some(({ id }) => id === scenario)
     ? `${scenario} is not part of your course`
     : `${scenario} has been removed from ${slug}`;
@@ -47,7 +49,7 @@ const row = (label: string, text: string) =>
 
 function describe(failure: KnownFailure, lab: Lab | undefined, reason: string): string[] {
   const { scenario, seed, ruleId, plan } = failure;
-  const clause = lab?.clauses?.find(({ id }) => id === ruleId);
+  const clause = [OWN_RULE, ...(lab?.clauses ?? [])].find(({ id }) => id === ruleId);
   const rule = [failure.rule ?? clause?.text, ruleId && `[${ruleId}]`].filter(Boolean).join(' ');
   const headline = `The saved failure of ${failure.lab} ${scenario} cannot be run again: ${reason}.`;
   return [
@@ -67,6 +69,7 @@ function formatStep({ atMs, do: action, ...args }: Step): string {
 }
 
 function successorRows(lab: Lab, ruleId: string): string[] {
+  if (ruleId === OWN_RULE.id) return row('Test', `lab test ${lab.slug}`);
   const isStated = lab.clauses?.some((clause) => rulesOf(clause).includes(ruleId));
   const isGradersOwn = !isStated && hintsOf(lab).has(ruleKey(ruleId));
   const ids = isGradersOwn ? [] : scenariosChecking(lab, ruleId);

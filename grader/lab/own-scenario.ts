@@ -4,6 +4,8 @@ import type { Scenario } from './scenario.ts';
 import type { SteeringScript } from './steering-script.ts';
 
 export const OWN_SCENARIOS_FILE = 'my.scenarios.ts';
+/** The rule that a student's scenario breaks if it throws, as it does when an assertion fails. */
+export const OWN_RULE = { id: 'own-scenario', text: 'Your scenario runs to its end' };
 
 /** A scenario that a student writes. */
 export interface OwnScenario<C extends Contract = AnyContract>

@@ -101,6 +101,12 @@ describe('a saved failure that cannot be run', LONG, () => {
     expect(await run('hint payments A99', 2)).toContain('Checked now in A3');
   });
 
+  test('is no matter of the contract if a deleted scenario of the student threw', async () => {
+    const output = await run(`replay ${save({ scenario: 'M1', ruleId: 'own-scenario' })}`, 3);
+    expect(output).toContain('M1 is no longer in my.scenarios.ts');
+    expect(output).not.toContain('contract');
+  });
+
   test('opens if its whole lab is gone', async () => {
     expect(await run(`replay ${save({ lab: 'gone' })}`, 3)).toMatch(/no lab gone.* Seed 7/);
   });

@@ -12,6 +12,7 @@ import { locateError } from '../../lab/compile-module.ts';
 import { startMonitors } from '../../lab/due-clauses.ts';
 import { asSimulated, findScenario, type Lab, type SimulatedLab } from '../../lab/lab.ts';
 import {
+  OWN_RULE,
   OWN_SCENARIOS_FILE,
   type OwnScenario,
   type SteeredScenario,
@@ -105,8 +106,8 @@ function runGuarded<Result>(cluster: Cluster, file: string, action: () => Result
 const failOwnScenario = (cluster: Cluster, evidence: string): never =>
   cluster.fail({
     kind: 'safety',
-    ruleId: 'own-scenario',
-    rule: 'Your scenario runs to its end',
+    ruleId: OWN_RULE.id,
+    rule: OWN_RULE.text,
     evidence,
   });
 
