@@ -74,6 +74,15 @@ test('sharded-kv: E3 passes when a random read is refused as too old', async () 
   expect(JSON.stringify(trace)).toContain('the versions of that time are gone');
 });
 
+test('sharded-kv: H4 passes when a query in the background outlasts the get that began it', async () => {
+  const run = { variant: 'independent', scenario: 'H4', seed: 205_363_106 };
+  const { result, trace } = await runVariant(shardedKv, shardedKvVariants, run);
+  expect(result.verdict).toBe('passed');
+  const wait = trace.findIndex(({ text }) => text.includes('in the background may now end'));
+  const sends = trace.slice(wait).filter(({ kind, node }) => kind === 'send' && node === 'c5');
+  expect(sends[0]?.text).toContain('control');
+});
+
 test('raft: E9 passes when a node is elected while replies are still late', async () => {
   const run = { variant: 'one-call-no-pre-vote', scenario: 'E9', seed: 2_044_009 };
   const { result, trace } = await runVariant(raft, raftVariants, run);

@@ -95,13 +95,26 @@ export function expectOneRequestEach(
   );
 }
 
+/** The time for a query that outlasts its operation to find the leader of the controllers. */
+const BACKGROUND_QUERY_MS = 1000;
+
 /** A client that has been through faults and moves must learn the way again, and keep to it. */
 export function expectWayRemembered(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
   const client = cluster.rng.pick(cluster.clients.filter((id) => cluster.isUp(id)));
   const key = cluster.rng.pick(swarmKeys(cluster, 'plain'));
   const get = () => workload.callAndWait(client, { kind: 'get', key });
-  for (let i = 0; i < 2; i++) get();
+  const queries = sentDuring(
+    cluster,
+    ({ from, to }) => from === client && groupOf(to) === CONTROLLERS,
+    () => {
+      for (let i = 0; i < 2; i++) get();
+    },
+  );
+  if (queries.length > 0) {
+    cluster.note(`a query that ${client} has begun in the background may now end`);
+    cluster.run(BACKGROUND_QUERY_MS);
+  }
   if (cluster.calmSinceMs > cluster.nowMs) return;
   expectOneRequestEach(cluster, 'get', () => {
     for (let i = 0; i < 5; i++) get();
