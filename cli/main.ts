@@ -165,7 +165,10 @@ const commandNamesOf = ({ commands }: Parser) =>
 /** Rewrites each `lab start` in a message to the form that works here, such as `npx lab start`. */
 function withCommandName(text: string, program: Parser): string {
   const names = commandNamesOf(program).join('|');
-  return text.replaceAll(new RegExp(`\\blab (?=(?:${names}|--help)\\b)`, 'g'), `${commandName()} `);
+  return text.replaceAll(
+    new RegExp(`(?<!npx )\\blab (?=(?:${names}|--help)\\b)`, 'g'),
+    `${commandName()} `,
+  );
 }
 
 /** Converts an error of Commander, and suggests the nearest valid names. */

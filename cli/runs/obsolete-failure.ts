@@ -10,6 +10,7 @@ import { scenariosChecking } from '../../grader/lab/rule-index.ts';
 import { exitCodeOf, type Step } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { formatBareSeconds, wrap } from '../../grader/results/text.ts';
+import { commandName } from '../terminal/command-name.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import type { SavedFailure } from './failure-files.ts';
@@ -28,7 +29,7 @@ export class ObsoleteFailureError extends UsageError {
 
 /** For the commands whose job is to show a run. No run took place, so nothing is decided. */
 export function showObsoleteFailure(ui: Ui, { message }: ObsoleteFailureError): number {
-  ui.out(message.replace(/(?<=^ {2}Test +)lab/m, ui.command));
+  ui.out(message);
   return exitCodeOf({ verdict: 'undecided' });
 }
 
@@ -69,7 +70,7 @@ function formatStep({ atMs, do: action, ...args }: Step): string {
 }
 
 function successorRows(lab: Lab, ruleId: string): string[] {
-  if (ruleId === OWN_RULE.id) return row('Test', `lab test ${lab.slug}`);
+  if (ruleId === OWN_RULE.id) return row('Test', `${commandName()} test ${lab.slug}`);
   const isStated = lab.clauses?.some((clause) => rulesOf(clause).includes(ruleId));
   const isGradersOwn = !isStated && hintsOf(lab).has(ruleKey(ruleId));
   const ids = isGradersOwn ? [] : scenariosChecking(lab, ruleId);
@@ -80,6 +81,6 @@ function successorRows(lab: Lab, ruleId: string): string[] {
       : 'nowhere under this name: the contract has no such rule';
   return [
     ...row('Checked now', ids.length > 0 ? `in ${ids.join(', ')}` : withoutIds),
-    ...row('Test', `lab test ${lab.slug} ${ids.join(' ')}`.trim()),
+    ...row('Test', `${commandName()} test ${lab.slug} ${ids.join(' ')}`.trim()),
   ];
 }

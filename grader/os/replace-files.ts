@@ -54,6 +54,7 @@ export function replaceFiles(folder: string, changes: readonly FileChange[]): Pr
   });
 }
 
+/** Removes the empty folders above the relative path `name`, but never `folder`. Does not throw. */
 export function removeEmptyParents(folder: string, name: string): void {
   try {
     for (let parent = dirname(name); parent !== '.'; parent = dirname(parent))
