@@ -28,3 +28,11 @@ test('no options are dealt if the right one resembles that of other runs', () =>
   expect(deal('n1 wins', wrong)).toHaveLength(3);
   expect(deal('n1 wins', wrong, { usual: ['n1 leads'] })).toBeUndefined();
 });
+
+test('the role of the right node does not give it away', () => {
+  const acceptors = ['a1', 'a2', 'a3', 'a4', 'a5'];
+  const usual = ['p8', 'p9'];
+  expect(deal('p1', acceptors)).toBeUndefined();
+  const hand = deal('p1', [...acceptors, 'p2', 'p3', 'p4'], { usual });
+  expect(hand?.toSorted()).toEqual(['p2', 'p3', 'p4']);
+});

@@ -85,6 +85,8 @@ function measuresOf({ text, usual }: ChoiceDraft): Measure[] {
   );
   const likeness = (option: string, others: readonly string[]) =>
     others.reduce((sum, other) => sum + sharedPpm(option)(other), 0);
+  // Names that differ only in their numbers have one role, and a proposer stands out among acceptors.
+  const rolesOf = cached((option) => option.replace(/\d+/g, ''));
   const figures = usual.flatMap((option) => figureOf(option) ?? []);
   const distanceToUsual = (figure = Number.POSITIVE_INFINITY) =>
     Math.min(...figures.map((other) => Math.abs(figure - other)));
@@ -95,7 +97,9 @@ function measuresOf({ text, usual }: ChoiceDraft): Measure[] {
     cached((option) => option.length),
     cached((option) => likeness(option, [text])),
     cached((option) => likeness(option, usual)),
+    cached((option) => likeness(rolesOf(option), usual.map(rolesOf))),
     likeness,
+    (option, options) => likeness(rolesOf(option), options.map(rolesOf)),
   ];
 }
 
@@ -107,7 +111,5 @@ function figureOf(option: string): number | undefined {
 
 function cached<T>(compute: (text: string) => T): (text: string) => T {
   const values = new Map<string, T>();
-  return (text) => {
-    return values.getOrInsertComputed(text, () => compute(text));
-  };
+  return (text) => values.getOrInsertComputed(text, compute);
 }
