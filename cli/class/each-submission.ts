@@ -14,6 +14,7 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { describeProblem } from '../../grader/report/formats/format.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { plural } from '../../grader/results/text.ts';
 import { type SubmissionCopy, withSubmissionCopy } from '../../grader/submission/copy.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { shellQuote } from '../../grader/text/shell-quote.ts';
@@ -145,6 +146,7 @@ export async function makeForEach<T extends object>(
   const outcomes: Outcome<T>[] = [];
   const queue = [...students].entries();
   let doneCount = 0;
+  ui.err(`Running the code of ${plural(students.size, 'student')}. A line follows for each.`);
   const drainQueue = async () => {
     for (const [i, [student, version]] of queue) {
       const stored = maker.stored(student);
