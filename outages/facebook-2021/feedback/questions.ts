@@ -18,14 +18,21 @@ const commandAtMs = ({ result }: RunRecord) => result.chart?.marks[0]?.atMs;
 
 const formatSeconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
+/** A quiz asks about any withdrawal, since the first has much the same number in every run. */
 const firstWithdrawal = question('first-to-go', (run) => {
-  const [first] = withdrawalsOf(run);
-  if (first === undefined) return undefined;
+  const allWithdrawals = withdrawalsOf(run);
+  const [withdrawal] = run.sample(allWithdrawals);
+  if (withdrawal === undefined) return undefined;
+  const count = allWithdrawals.indexOf(withdrawal) + 1;
+  const others = count === 1 ? 'All others were still found' : 'It did not ask who had gone before';
   return {
-    text: 'At which event does the first site withdraw?',
-    fact: `At #${first.number}: ${first.node}, at ${formatSeconds(first.atMs)}. All others were still found, and it was right to go, for all it knew.`,
-    about: [first],
-    answer: { event: first },
+    text:
+      count === 1
+        ? 'At which event does the first site withdraw?'
+        : `At which event does the number of withdrawals reach ${count}?`,
+    fact: `At #${withdrawal.number}: ${withdrawal.node}, at ${formatSeconds(withdrawal.atMs)}. ${others}, and it was right to go, for all it knew.`,
+    about: [withdrawal],
+    answer: { event: withdrawal },
   };
 });
 
