@@ -17,8 +17,8 @@ import type { ServiceControlContract } from '../checks/types.ts';
 
 const STORE = 'd1';
 const WINDOW_MS = 10_000;
-/** A quiz counts over a longer window, so that its answers differ. */
-const WINDOW_LENGTHS_MS = Array.from({ length: 40 }, (_, i) => WINDOW_MS + 1000 * i);
+/** A quiz counts over a longer window. One step changes the answer by more than its tolerance. */
+const WINDOW_LENGTHS_MS = Array.from({ length: 200 }, (_, i) => WINDOW_MS + 250 * i);
 const MINUTE_MS = 60_000;
 
 interface KeyEvents {
