@@ -146,7 +146,7 @@ export async function makeForEach<T extends object>(
   const outcomes: Outcome<T>[] = [];
   const queue = [...students].entries();
   let doneCount = 0;
-  ui.err(`Running the code of ${plural(students.size, 'student')}. A line follows for each.`);
+  ui.err(`Working through ${plural(students.size, 'student')}. A line follows for each.`);
   const drainQueue = async () => {
     for (const [i, [student, version]] of queue) {
       const stored = maker.stored(student);
