@@ -33,13 +33,11 @@ const FIREFOX = [
 /** From `apt-get install webkit2gtk-driver xvfb xauth`. */
 const WEBKIT_DRIVER = ['/usr/bin/WebKitWebDriver'].find(existsSync);
 
-/** Defines a test for each browser. The gate runs that of Firefox, and WebKit is a deep check. */
+/** Defines a test for each browser. The gate has time only for Chromium, so both are deep. */
 export function testInOtherBrowsers(claim: string, run: (open: OpenTab) => Promise<void>): void {
-  const timeout = 900_000;
-  test.skipIf(!FIREFOX)(`Firefox: ${claim}`, { tags: ['long'], timeout }, () => run(openFirefox));
-  test.skipIf(!WEBKIT_DRIVER)(`WebKit: ${claim}`, { tags: ['long', 'deep'], timeout }, () =>
-    run(openWebKit),
-  );
+  const options = { tags: ['long', 'deep'], timeout: 900_000 };
+  test.skipIf(!FIREFOX)(`Firefox: ${claim}`, options, () => run(openFirefox));
+  test.skipIf(!WEBKIT_DRIVER)(`WebKit: ${claim}`, options, () => run(openWebKit));
 }
 
 /** Waits until an element that matches `selector` has `text` in it. */

@@ -19,12 +19,17 @@ export interface Group {
 export const withoutSkips = (command: string): string =>
   `${command} --reporter=default --reporter=./scripts/jobs/skip-reporter.ts`;
 
+const deepTests = (projects: readonly string[], args: readonly string[] = []): string =>
+  withoutSkips(vitestRun(projects, ['--tags-filter=deep', ...args].join(' ')));
+
+const contractFileOf = (slug: string) => `tests/contract/${slug}.test.ts`;
+
 export function checksOf(lab: Lab, entry: CatalogEntry): Check[] {
   if (isServerLab(lab)) return serverChecks(lab, entry);
   const contract = commandCheck(
     `${lab.slug}:contract`,
     'the reference passes, and each planted bug dies',
-    vitestRun(['contract'], `tests/contract/${lab.slug}.test.ts`),
+    vitestRun(['contract'], contractFileOf(lab.slug)),
   );
   return [...(isSimulated(lab) ? simulatedChecks(lab, entry) : specificationChecks(lab)), contract];
 }
@@ -85,17 +90,27 @@ export const GROUPS: readonly Group[] = [
     inLanguage('etcd-membership', 'etcd/raft passes raft-membership'),
   ]),
   { name: 'fuzz', checks: async () => (await import('./fuzz/fuzz.ts')).FUZZ_CHECKS },
+  groupOf('course', () => [
+    [
+      'tests',
+      'the deep contract tests that span several labs pass',
+      deepTests(
+        ['contract'],
+        course.map(({ slug }) => `--exclude=${contractFileOf(slug)}`),
+      ),
+    ],
+  ]),
   groupOf('tools', () => [
     [
       'tests',
-      'the tests that are too slow for the gate pass',
-      withoutSkips(vitestRun(['unit', 'contract', 'servers', 'e2e'], '--tags-filter=deep')),
+      'the deep tests of the tools pass',
+      deepTests(['unit', 'servers', 'e2e']),
       'exclusive',
     ],
     [
-      'webkit',
-      'the site, lab open and the pages work in WebKitGTK',
-      withoutSkips(vitestRun(['browser'], '--tags-filter=deep')),
+      'browsers',
+      'the site, lab open and the pages work in Firefox and WebKitGTK',
+      deepTests(['browser']),
     ],
     [
       'checkers',

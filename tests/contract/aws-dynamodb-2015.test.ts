@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('aws-dynamodb-2015', { isCostly: true });
+await contract('aws-dynamodb-2015', { isSampled: true });

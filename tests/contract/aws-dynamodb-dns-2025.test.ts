@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('aws-dynamodb-dns-2025', { isCostly: true });
+await contract('aws-dynamodb-dns-2025', { isSampled: true });

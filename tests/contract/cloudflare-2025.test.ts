@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('cloudflare-2025', { isCostly: true });
+await contract('cloudflare-2025', { isSampled: true });

@@ -13,12 +13,16 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { type StateDiagram, shapesOf } from '../../grader/trace/state-diagram.ts';
-import { LONG } from './options.ts';
+import { DEEP, LONG } from './options.ts';
+
+/** The gate has time for the diagrams and examples of a few labs. */
+const LABS_IN_THE_GATE = ['kv-server', 'raft', 'twilio-2013'];
 
 const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
 
 describe.each(labs)('$slug', (lab) => {
   const { slug, benchmark } = lab;
+  const options = LABS_IN_THE_GATE.includes(slug) ? LONG : DEEP;
   const reference = {
     lab: slug,
     submission: solutionFolder(slug),
@@ -33,7 +37,7 @@ describe.each(labs)('$slug', (lab) => {
   }
 
   if (lab.stateDiagram !== undefined) {
-    test('the state diagram follows the first scenario of each part', LONG, async () => {
+    test('the state diagram follows the first scenario of each part', options, async () => {
       const rowCounts: number[] = [];
       for (const { id } of lab.parts.flatMap((part) => part.scenarios.slice(0, 1))) {
         const { trace, nodes } = await replay({ ...reference, scenario: id, seed: 1 });
@@ -51,18 +55,18 @@ describe.each(labs)('$slug', (lab) => {
     });
   }
 
-  test('the example of own scenarios tells the reference from the skeleton', LONG, async () => {
+  test('the example of own scenarios tells the reference from the skeleton', options, async () => {
     const root = mkdtempSync(join(tmpdir(), 'faultlab-own-'));
     onTestFinished(() => rmSync(root, { recursive: true }));
     copySkeleton(root, lab);
     writeExampleScenarios(root, lab);
     const { lab: extendedLab, ownScenarios } = await addOwnScenarios(root, lab);
     const only = extendedLab.parts.at(-1)?.scenarios.map(({ id }) => id);
-    const options = { ...reference, ownScenarios, only, seeds: { count: 2 }, jobs: 1 };
-    const report = await grade(options);
+    const grading = { ...reference, ownScenarios, only, seeds: { count: 2 }, jobs: 1 };
+    const report = await grade(grading);
     expect(report.parts).toMatchObject([{ id: 'M', verdict: 'passed', points: 0 }]);
     const submission = join(root, 'work', slug);
-    expect((await grade({ ...options, submission, shrinkBudget: 0 })).verdict).toBe('failed');
+    expect((await grade({ ...grading, submission, shrinkBudget: 0 })).verdict).toBe('failed');
   });
 });
 

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('facebook-2010', { isCostly: true });
+await contract('facebook-2010', { isSampled: true });

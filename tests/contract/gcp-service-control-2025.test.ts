@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('gcp-service-control-2025', { isCostly: true });
+await contract('gcp-service-control-2025', { isSampled: true });

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('github-2018', { isCostly: true });
+await contract('github-2018', { isSampled: true });

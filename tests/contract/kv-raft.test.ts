@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('kv-raft', { isCostly: true });
+await contract('kv-raft', { isSampled: true });

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { generateQuestions, withSession } from '../../grader/grading/replay.ts';
-import { course } from '../../grader/lab/catalog.ts';
+import { course, outages } from '../../grader/lab/catalog.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { ROOT } from '../../grader/os/paths.ts';
 import {
@@ -22,6 +22,7 @@ import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { seconds } from '../../grader/results/text.ts';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import { withoutLineNumbers } from './messages.ts';
+import { DEEP, LONG, QUICK } from './options.ts';
 
 const solutionOf = (slug: string) => join(ROOT, 'solutions', slug);
 
@@ -29,7 +30,9 @@ for (const entry of course) {
   const lab = await entry.load();
   if (!hasQuestions(lab)) continue;
 
-  describe(lab.slug, { tags: lab.slug === 'kv-server' ? [] : ['long'] }, () => {
+  // The runs of outages are large.
+  const options = outages.some(({ slug }) => slug === lab.slug) ? DEEP : LONG;
+  describe(lab.slug, lab.slug === 'kv-server' ? QUICK : options, () => {
     const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionOf(slug)]));
     let pendingSheet: ReturnType<typeof generateQuestions> | undefined;
     const generateSheet = () => {

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('raft-membership', { isCostly: true });
+await contract('raft-membership', { isSampled: true });

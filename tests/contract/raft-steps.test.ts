@@ -8,7 +8,6 @@ import raft from '../../labs/raft/lab.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import variants from '../../solutions/raft/variants.ts';
 import { DEEP } from '../e2e/shell.ts';
-import { LONG } from './options.ts';
 
 type Edits = Mutant['edit'];
 
@@ -56,7 +55,7 @@ async function expectOnlyHardeningFailed(seeds: 'test' | 'grade'): Promise<void>
   expect((await failedStepsOf(edits, seeds)).sort()).toEqual(expectedSteps.sort());
 }
 
-test('a Raft of Figures 2 and 13 alone passes every core step of parts A to D', LONG, () =>
+test('a Raft of Figures 2 and 13 alone passes every core step of parts A to D', DEEP, () =>
   expectOnlyHardeningFailed('test'),
 );
 

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('replicated-kv', { isCostly: true });
+await contract('replicated-kv', { isSampled: true });

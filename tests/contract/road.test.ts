@@ -90,10 +90,9 @@ describe.each(Object.entries(STEPS_WITHOUT_CODE))('%s', async (slug, titlesWitho
         expect(failure ?? 'it passes already').toMatch(/ failed: /);
       });
 
-    // More seeds at every stage would take the gate too long.
-    test('passes with seed 1, as do the steps before it', LONG, async () => {
-      const ids = hasCode ? scenariosSoFar : step.scenarios;
-      expect(await firstFailure(lab, step, after, ids, 1)).toBeUndefined();
+    // More seeds, or the earlier steps, at every stage would take the gate too long.
+    test('passes with seed 1', LONG, async () => {
+      expect(await firstFailure(lab, step, after, step.scenarios, 1)).toBeUndefined();
     });
 
     if (road[i + 1]?.hasCode !== false)

@@ -6,7 +6,7 @@ import type { Mutant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import mutants from '../../solutions/sharded-kv/mutants.ts';
-import { LONG } from './options.ts';
+import { DEEP } from './options.ts';
 
 /** A range of seeds, unlike a single one, still finds the bug after a change alters the traces. */
 const SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
@@ -26,7 +26,7 @@ async function firstFailure(edits: Mutant['edit'], seeds: readonly number[]) {
   }
 }
 
-test('H5 kills last-decision-counts, with a seed that the reference passes', LONG, async () => {
+test('H5 kills last-decision-counts, with a seed that the reference passes', DEEP, async () => {
   const { edit } =
     mutants.find(({ name }) => name === 'last-decision-counts') ?? expect.fail('no such mutant');
   const { seed, finding } = (await firstFailure(edit, SEEDS)) ?? expect.fail('nothing found');

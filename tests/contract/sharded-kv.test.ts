@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('sharded-kv', { isCostly: true });
+await contract('sharded-kv', { isSampled: true });

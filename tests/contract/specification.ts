@@ -18,7 +18,7 @@ import {
 import { openSpecification } from '../../grader/runners/specification/open.ts';
 import { createMessageChecker } from './messages.ts';
 import { testMutants } from './mutants.ts';
-import { LONG, QUICK } from './options.ts';
+import { DEEP, LONG, QUICK } from './options.ts';
 
 /**
  * Declares the tests of a lab. For a costly one, `npm test` runs the reference and the skeleton.
@@ -108,7 +108,7 @@ export async function specificationContract(
     describe('the mutants', slowOptions, () => testMutants(lab, mutants, checkMessage));
 
     for (const { name, edit } of variants)
-      test(`${name} is correct, too`, slowOptions, async () =>
+      test(`${name} is correct, too`, DEEP, async () =>
         expectAllPass(await openSubmission(solution, edit)),
       );
   });

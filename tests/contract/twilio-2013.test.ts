@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('twilio-2013', { isCostly: true });
+await contract('twilio-2013', { isSampled: true });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { filesBelow, writeFile, writeWorkspace } from './parrot.ts';
-import { LONG, lab, run, temporaryFolder } from './shell.ts';
+import { DEEP, LONG, lab, run, temporaryFolder } from './shell.ts';
 
 const tempFolder = temporaryFolder();
 const workspace = (name: string) => writeWorkspace(join(tempFolder(), name));
@@ -61,19 +61,23 @@ describe('the same command finishes', LONG, () => {
     expect(await lab('new other', { cwd, exitCode: 2 })).toContain('solutions/other/notes.md');
   });
 
-  test('a site, which keeps the files of others and loses those of a withdrawn lab', async () => {
-    const cwd = workspace('site');
-    const site = join(cwd, 'site');
-    await lab('site site --labs parrot', { cwd });
-    const ownFiles = ['content/lecture1.pdf', 'site/notes.html', 'content/labs/mine.json'];
-    for (const name of [...ownFiles, 'content/labs/raft.json'])
-      writeFile(join(site, name), 'Mine.');
-    await labWithFault('site site --labs raft', cwd, 'kill');
-    const output = await lab('site site --labs raft', { cwd });
-    expect(ownFiles.map((name) => read(site, name))).toEqual(['Mine.', 'Mine.', 'Mine.']);
-    expect(filesBelow(site).filter((name) => /parrot|faultlab-part/.test(name))).toEqual([]);
-    expect(read(site, 'content/labs/raft.json')).toContain('handout');
-    const backups = stateOf(join(cwd, '.lab', 'backups'));
-    expect(backups, output).toContainEqual([expect.stringContaining('raft.json'), 'Mine.']);
-  });
+  test(
+    'a site, which keeps the files of others and loses those of a withdrawn lab',
+    DEEP,
+    async () => {
+      const cwd = workspace('site');
+      const site = join(cwd, 'site');
+      await lab('site site --labs parrot', { cwd });
+      const ownFiles = ['content/lecture1.pdf', 'site/notes.html', 'content/labs/mine.json'];
+      for (const name of [...ownFiles, 'content/labs/raft.json'])
+        writeFile(join(site, name), 'Mine.');
+      await labWithFault('site site --labs raft', cwd, 'kill');
+      const output = await lab('site site --labs raft', { cwd });
+      expect(ownFiles.map((name) => read(site, name))).toEqual(['Mine.', 'Mine.', 'Mine.']);
+      expect(filesBelow(site).filter((name) => /parrot|faultlab-part/.test(name))).toEqual([]);
+      expect(read(site, 'content/labs/raft.json')).toContain('handout');
+      const backups = stateOf(join(cwd, '.lab', 'backups'));
+      expect(backups, output).toContainEqual([expect.stringContaining('raft.json'), 'Mine.']);
+    },
+  );
 });

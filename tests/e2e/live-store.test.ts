@@ -90,7 +90,7 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     await runLab('verify');
   });
 
-  test('a value survives the leader of an independent solution, too', async () => {
+  test('a value survives the leader of an independent solution, too', DEEP, async () => {
     const submission = join(folder(), 'independent');
     cpSync(solutionFolder('kv-raft'), submission, { recursive: true });
     for (const file of ['client.ts', 'server.ts']) {
@@ -112,19 +112,25 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     expect(page).toContain('<title>kv-raft: violated');
   });
 
-  test('keys that nobody has read since they were lost are counted, and convict', async () => {
-    const find = 'data: [...this.#data],';
-    const replace = "data: [...this.#data].filter(([key]) => !key.startsWith('k')),";
-    await withEdit(workFile('server.ts'), { find, replace }, async () => {
-      await startWork();
-      await setKeys(100, 'v');
-      const { acknowledged } = await tally();
-      await eventually(async () => (await tally()).acknowledged).toBeGreaterThan(acknowledged + 60);
-      await onEachNode('kill', 'start');
-    });
-    expect(await runLab('verify', 1)).toMatch(/✗ .*Lost: 100 acknowledged writes/s);
-    expect(await runLab('status kv-raft')).toContain('(100 LOST)');
-  });
+  test(
+    'keys that nobody has read since they were lost are counted, and convict',
+    DEEP,
+    async () => {
+      const find = 'data: [...this.#data],';
+      const replace = "data: [...this.#data].filter(([key]) => !key.startsWith('k')),";
+      await withEdit(workFile('server.ts'), { find, replace }, async () => {
+        await startWork();
+        await setKeys(100, 'v');
+        const { acknowledged } = await tally();
+        await eventually(async () => (await tally()).acknowledged).toBeGreaterThan(
+          acknowledged + 60,
+        );
+        await onEachNode('kill', 'start');
+      });
+      expect(await runLab('verify', 1)).toMatch(/✗ .*Lost: 100 acknowledged writes/s);
+      expect(await runLab('status kv-raft')).toContain('(100 LOST)');
+    },
+  );
 
   test(
     'a store that does not answer is undecided, and a wipe loses every write',
@@ -168,7 +174,7 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     },
   );
 
-  test('a state of several pieces reaches a follower, and outlives a restart', async () => {
+  test('a state of several pieces reaches a follower, and outlives a restart', DEEP, async () => {
     await runLab('up kv-raft --solution --port 0');
     await runLab('shell kv-raft n3 kill');
     // The log must outgrow several snapshots before one of them holds all keys.
@@ -184,30 +190,36 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     await runLab('verify');
   });
 
-  test('a restart keeps the data and takes new code, whose errors have file and line', async () => {
-    await startWork();
-    await eventually(() => redis('set', 'kept', 'yes')).toBe('OK');
-    const find = 'async put(key: string, value: string): Promise<void> {';
-    const clientEdit = { find, replace: `${find} if (key === 'bad') throw new Error('oh');` };
-    await withEdit(workFile('client.ts'), clientEdit, async () => {
-      await onEachNode('kill');
-      for (const node of ['n1', 'n2']) await runLab(`shell kv-raft ${node} start`);
-    });
-    await eventually(() => redis('get', 'kept')).toBe('yes');
-    expect(await redis('set', 'bad', '1')).toMatch(/^UNKNOWN .* threw Error: oh at client.ts:\d+/);
-    await eventually(() => redis('get', 'kept')).toBe('yes');
+  test(
+    'a restart keeps the data and takes new code, whose errors have file and line',
+    DEEP,
+    async () => {
+      await startWork();
+      await eventually(() => redis('set', 'kept', 'yes')).toBe('OK');
+      const find = 'async put(key: string, value: string): Promise<void> {';
+      const clientEdit = { find, replace: `${find} if (key === 'bad') throw new Error('oh');` };
+      await withEdit(workFile('client.ts'), clientEdit, async () => {
+        await onEachNode('kill');
+        for (const node of ['n1', 'n2']) await runLab(`shell kv-raft ${node} start`);
+      });
+      await eventually(() => redis('get', 'kept')).toBe('yes');
+      expect(await redis('set', 'bad', '1')).toMatch(
+        /^UNKNOWN .* threw Error: oh at client.ts:\d+/,
+      );
+      await eventually(() => redis('get', 'kept')).toBe('yes');
 
-    const serverEdit = { find: 'this.#raft = raft;', replace: "throw new Error('no');" };
-    await withEdit(workFile('server.ts'), serverEdit, async () => {
-      const threw = /threw Error: no at server.ts:\d+/;
-      expect(await runLab('shell kv-raft n3 start', 1)).toMatch(threw);
-      expect(await runLab('status kv-raft')).toMatch(threw);
-    });
-    const typo = { find: 'this.#raft = raft;', replace: 'this.#raft = = raft;' };
-    await withEdit(workFile('server.ts'), typo, async () => {
-      expect(await runLab('shell kv-raft n3 start', 1)).toMatch(/does not build: server.ts:\d+/);
-    });
-  });
+      const serverEdit = { find: 'this.#raft = raft;', replace: "throw new Error('no');" };
+      await withEdit(workFile('server.ts'), serverEdit, async () => {
+        const threw = /threw Error: no at server.ts:\d+/;
+        expect(await runLab('shell kv-raft n3 start', 1)).toMatch(threw);
+        expect(await runLab('status kv-raft')).toMatch(threw);
+      });
+      const typo = { find: 'this.#raft = raft;', replace: 'this.#raft = = raft;' };
+      await withEdit(workFile('server.ts'), typo, async () => {
+        expect(await runLab('shell kv-raft n3 start', 1)).toMatch(/does not build: server.ts:\d+/);
+      });
+    },
+  );
 
   test.for(['kv-server', 'replicated-kv', 'leaderless-kv', 'sharded-kv'])(
     'redis-benchmark runs on %s, and its history is correct',

@@ -10,7 +10,7 @@ import { describe, expect, test } from 'vitest';
 import { quizKeySchema } from '../../grader/course/quiz.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const path = (name: string) => join(folder(), name);
@@ -43,7 +43,7 @@ function repository(name: string, versions: Record<string, string>): void {
   }
 }
 
-describe('a term of ivy, jon, mia, ned and zoe', LONG, () => {
+describe('a term of ivy, jon, mia, ned and zoe', DEEP, () => {
   test('spends late days on the first assignment while nothing else needs them', async () => {
     write('package.json', '{"name": "faultlab"}');
     write('secret', 'a secret of more than sixteen bytes');

@@ -61,24 +61,28 @@ describe('a lab of one’s own', LONG, () => {
     expect(exported).not.toContain('hidden.ts');
   });
 
-  test('gets the generated blocks of its handout, with the line ends that it has', async () => {
-    const handout = fileOf('labs/two-phase/README.md');
-    const read = () => readFileSync(handout, 'utf8');
-    const extraBlock = '\n<!-- generated: first failure -->\n<!-- end -->\n';
-    writeFileSync(handout, (read() + extraBlock).replaceAll('\n', '\r\n'));
-    expect(await check('--seeds 2')).toContain('written into the handout: parts, first failure');
-    const mistakes = readFileSync(fileOf('labs/two-phase/mistakes.md'), 'utf8');
-    expect(mistakes).toContain('- **A1** The oracle reads');
-    expect(read()).toContain('$ npx lab test two-phase A1\r\n✗ A1');
-    await withEdit(definition(), { find: "hours: '1'", replace: "hours: '7'" }, async () => {
-      expect(await check('--seeds 2', 1)).toContain('out of date: "parts"');
-      await check('--seeds 2 --update');
-    });
-    expect(read()).toContain('In all: 7 hours');
-    expect(read()).not.toMatch(/[^\r]\n/);
-  });
+  test(
+    'gets the generated blocks of its handout, with the line ends that it has',
+    DEEP,
+    async () => {
+      const handout = fileOf('labs/two-phase/README.md');
+      const read = () => readFileSync(handout, 'utf8');
+      const extraBlock = '\n<!-- generated: first failure -->\n<!-- end -->\n';
+      writeFileSync(handout, (read() + extraBlock).replaceAll('\n', '\r\n'));
+      expect(await check('--seeds 2')).toContain('written into the handout: parts, first failure');
+      const mistakes = readFileSync(fileOf('labs/two-phase/mistakes.md'), 'utf8');
+      expect(mistakes).toContain('- **A1** The oracle reads');
+      expect(read()).toContain('$ npx lab test two-phase A1\r\n✗ A1');
+      await withEdit(definition(), { find: "hours: '1'", replace: "hours: '7'" }, async () => {
+        expect(await check('--seeds 2', 1)).toContain('out of date: "parts"');
+        await check('--seeds 2 --update');
+      });
+      expect(read()).toContain('In all: 7 hours');
+      expect(read()).not.toMatch(/[^\r]\n/);
+    },
+  );
 
-  test('hears of each thing that is missing', async () => {
+  test('hears of each thing that is missing', DEEP, async () => {
     const [mutants, variants] = ['mutants', 'variants'].map(
       (name) => `solutions/two-phase/${name}.ts`,
     );
@@ -100,7 +104,7 @@ describe('a lab of one’s own', LONG, () => {
     for (const [message] of defects) expect(output).toContain(message);
   });
 
-  test('hears of a solution that fails, and of points for nothing', async () => {
+  test('hears of a solution that fails, and of points for nothing', DEEP, async () => {
     const emptyRunEdit = { find: 'run: askAllWorkers', replace: 'run() {}' };
     const noFsyncEdit = { find: 'await disk.fsync(FILE);', replace: '' };
     const output = await withEdit(definition(), emptyRunEdit, () =>
@@ -132,7 +136,7 @@ describe('a lab of one’s own', LONG, () => {
     expect(output).toContain('node:fs');
   });
 
-  test('--soundness finds a demand that a correct program does not meet', async () => {
+  test('--soundness finds a demand that a correct program does not meet', DEEP, async () => {
     const edit = { find: 'runUntilIdle(2000)', replace: 'runUntilIdle(1)' };
     const checks = fileOf('labs/two-phase/checks/timestamps.ts');
     expect(await withEdit(checks, edit, () => check('--soundness --seeds 3', 1))).toContain(
@@ -140,25 +144,29 @@ describe('a lab of one’s own', LONG, () => {
     );
   });
 
-  test('needs a planted bug only for a scenario with faults', async () => {
+  test('needs a planted bug only for a scenario with faults', DEEP, async () => {
     const mutants = fileOf('solutions/two-phase/mutants.ts');
     const edit = { find: ']);', replace: '].slice(0, 0));' };
     const output = await withEdit(mutants, edit, () => check('--seeds 2', 1));
     expect(output.match(/\w+(?= \([^)]+\)\s+finds\s+no\s+planted)/g)).toEqual(['A2', 'B1']);
   });
 
-  test('shares a given file with its skeleton and solution, which need no copy of it', async () => {
-    writeFileSync(fileOf('labs/two-phase/contract.ts'), 'export const FIRST = 1;\n');
-    const given = { find: 'hours:', replace: "given: ['contract.ts'], hours:" };
-    const use = { find: '\nclass', replace: "\nexport { FIRST } from './contract.ts';\nclass" };
-    const skeleton = fileOf('labs/two-phase/skeleton/two-phase.ts');
-    const output = await withEdit(definition(), given, () =>
-      withEdit(skeleton, use, () => withEdit(solution(), use, () => check('--seeds 2 --update'))),
-    );
-    expect(output).toContain('✓ the types are right');
-  });
+  test(
+    'shares a given file with its skeleton and solution, which need no copy of it',
+    DEEP,
+    async () => {
+      writeFileSync(fileOf('labs/two-phase/contract.ts'), 'export const FIRST = 1;\n');
+      const given = { find: 'hours:', replace: "given: ['contract.ts'], hours:" };
+      const use = { find: '\nclass', replace: "\nexport { FIRST } from './contract.ts';\nclass" };
+      const skeleton = fileOf('labs/two-phase/skeleton/two-phase.ts');
+      const output = await withEdit(definition(), given, () =>
+        withEdit(skeleton, use, () => withEdit(solution(), use, () => check('--seeds 2 --update'))),
+      );
+      expect(output).toContain('✓ the types are right');
+    },
+  );
 
-  test('--mutate lists survivors until they are explained', async () => {
+  test('--mutate lists survivors until they are explained', DEEP, async () => {
     const survivors = fileOf('solutions/two-phase/survivors.txt');
     const mutate = (exitCode: number, options = '') =>
       check(`--mutate --first-seeds 1${options}`, exitCode);

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { openBackend } from '../../grader/servers/backend.ts';
 import type { SystemName } from '../../grader/servers/systems.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, lab, temporaryFolder } from './shell.ts';
 
 const root = temporaryFolder();
 const works = (system: SystemName, kind: string) =>
@@ -29,7 +29,7 @@ afterEach(() => lab('down', inWorkspace()));
 
 test.runIf(await works('postgres', 'local'))(
   'the cause of an incident is told only after the verdict',
-  LONG,
+  DEEP,
   async () => {
     const before = [
       await lab('incident postgres-lag --backend local', inWorkspace()),
@@ -63,7 +63,7 @@ test.runIf(await works('postgres', 'local'))(
   },
 );
 
-describe.each(['local', 'containers'])('a node, %s', LONG, async (backend) => {
+describe.each(['local', 'containers'])('a node, %s', DEEP, async (backend) => {
   test.runIf(await works('etcd', backend))('feels like a machine', async () => {
     await lab(`up etcd --healthy --backend ${backend}`, inWorkspace());
     const shell = (args: string, exitCode = 0) =>

@@ -6,7 +6,7 @@ import { fetchStatus, findCluster, listClusters, stopDaemon } from '../../cli/se
 import { openBackend } from '../../grader/servers/backend.ts';
 import { findTool } from '../../grader/servers/network/namespaces.ts';
 import { whyNetworkUnsupported } from '../../grader/servers/network/support.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const runLab = (args: string, exitCode = 0) => lab(args, { cwd: folder(), exitCode });
@@ -44,11 +44,11 @@ test('other platforms say why they have no real network', async () => {
   expect(await whyNetworkUnsupported('darwin')).toContain('only Linux');
 });
 
-describe.skipIf(skipReason)('a real network', LONG, () => {
+describe.skipIf(skipReason)('a real network', DEEP, () => {
   beforeAll(() => writeFileSync(join(folder(), 'package.json'), '{"name": "faultlab"}'));
   afterAll(async () => {
     for (const cluster of listClusters(folder())) await stopDaemon(folder(), cluster);
-  }, LONG.timeout);
+  }, DEEP.timeout);
 
   test('rules cut single links, heal removes them, and down leaves nothing', async () => {
     const { cluster, remainingNamespaces } = await startCluster();

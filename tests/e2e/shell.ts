@@ -8,7 +8,7 @@ import { ROOT } from '../../grader/os/root.ts';
 
 /** Options for a test or suite that `npm test` leaves out, and the gate runs. */
 export const LONG = { tags: ['long'], timeout: 900_000 };
-/** Options for one that is too slow for the gate: `npm run verify -- tools:tests` runs it. */
+/** Options for one that is too slow for the gate: `npm run verify` runs it. */
 export const DEEP = { ...LONG, tags: ['long', 'deep'] };
 
 export interface CommandOptions {

@@ -17,7 +17,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ROOT } from '../../grader/os/root.ts';
 import { pointsIn, SUBMISSIONS, writeClass, writeFile, writeWorkspace } from './parrot.ts';
-import { LONG, lab, run, temporaryFolder } from './shell.ts';
+import { DEEP, LONG, lab, run, temporaryFolder } from './shell.ts';
 
 const TEMPLATES = join(ROOT, 'docs', 'templates');
 
@@ -176,7 +176,7 @@ describe('the templates', LONG, () => {
       expect(read(studentsFolder(), file)).toContain('a text comes back');
   });
 
-  test('github-class.yml grades a class in shards, with the hidden part', async () => {
+  test('github-class.yml grades a class in shards, with the hidden part', DEEP, async () => {
     const workflow: Workflow = parse(read(graderFolder(), '.github', 'workflows', 'class.yml'));
     writeClass(join(graderFolder(), 'submissions'));
     for (const shard of workflow.jobs.part?.strategy.matrix.shard ?? []) {
@@ -190,52 +190,56 @@ describe('the templates', LONG, () => {
     expect(pointsIn(join(graderFolder(), 'grades'))).toEqual({ ada: 100, bob: 60 });
   });
 
-  test('github-class.yml hands the late days on from one fresh runner to the next', async () => {
-    const cwd = writeWorkspace(tempPath('term'));
-    const assignments = ['one', 'two'].map(
-      (name, i) => `{ name: ${name}, lab: parrot, due: 2020-03-0${i + 1} }`,
-    );
-    writeFile(
-      join(cwd, 'course.yml'),
-      `timezone: UTC\nlate: { days: 2 }\nassignments: [${assignments}]`,
-    );
-    writeFile(join(cwd, 'extensions.csv'), 'student,assignment,days\nada,one,1\n');
-    await lab('export ../term-grader --for-grading', { cwd });
-    const git = (folder: string, script: string) => {
-      const dates = {
-        GIT_AUTHOR_DATE: '2020-03-04T12:00Z',
-        GIT_COMMITTER_DATE: '2020-03-04T12:00Z',
+  test(
+    'github-class.yml hands the late days on from one fresh runner to the next',
+    DEEP,
+    async () => {
+      const cwd = writeWorkspace(tempPath('term'));
+      const assignments = ['one', 'two'].map(
+        (name, i) => `{ name: ${name}, lab: parrot, due: 2020-03-0${i + 1} }`,
+      );
+      writeFile(
+        join(cwd, 'course.yml'),
+        `timezone: UTC\nlate: { days: 2 }\nassignments: [${assignments}]`,
+      );
+      writeFile(join(cwd, 'extensions.csv'), 'student,assignment,days\nada,one,1\n');
+      await lab('export ../term-grader --for-grading', { cwd });
+      const git = (folder: string, script: string) => {
+        const dates = {
+          GIT_AUTHOR_DATE: '2020-03-04T12:00Z',
+          GIT_COMMITTER_DATE: '2020-03-04T12:00Z',
+        };
+        const commit =
+          'git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm work';
+        return run('sh', ['-ec', `${commit}; ${script}`], { cwd: folder, env: dates });
       };
-      const commit =
-        'git init -q && git add . && git -c user.name=a -c user.email=a@example.com commit -qm work';
-      return run('sh', ['-ec', `${commit}; ${script}`], { cwd: folder, env: dates });
-    };
-    await git(tempPath('term-grader'), 'git clone -q --bare . ../origin');
-    const workflow: Workflow = parse(
-      read(tempPath('term-grader', '.github', 'workflows', 'class.yml')),
-    );
-    const checkOut = async (name: string) => {
-      await run('git', ['clone', '-q', 'origin', name], { cwd: tempPath() });
-      symlinkSync(join(ROOT, 'node_modules'), tempPath(name, 'node_modules'));
-      writeClass(tempPath(name, 'submissions'));
-      rmSync(tempPath(name, 'submissions', 'bob'), { recursive: true });
-      await git(tempPath(name, 'submissions', 'ada'), 'true');
-      return tempPath(name);
-    };
-    for (const input of ['one', 'two']) {
-      const runner = await checkOut(`runner-${input}`);
-      await runJob(workflow, 'part', { cwd: runner, matrix: { shard: 1 }, input });
-      await run('sh', ['-c', 'mkdir parts && mv grades parts/1 && git checkout -q .'], {
-        cwd: runner,
+      await git(tempPath('term-grader'), 'git clone -q --bare . ../origin');
+      const workflow: Workflow = parse(
+        read(tempPath('term-grader', '.github', 'workflows', 'class.yml')),
+      );
+      const checkOut = async (name: string) => {
+        await run('git', ['clone', '-q', 'origin', name], { cwd: tempPath() });
+        symlinkSync(join(ROOT, 'node_modules'), tempPath(name, 'node_modules'));
+        writeClass(tempPath(name, 'submissions'));
+        rmSync(tempPath(name, 'submissions', 'bob'), { recursive: true });
+        await git(tempPath(name, 'submissions', 'ada'), 'true');
+        return tempPath(name);
+      };
+      for (const input of ['one', 'two']) {
+        const runner = await checkOut(`runner-${input}`);
+        await runJob(workflow, 'part', { cwd: runner, matrix: { shard: 1 }, input });
+        await run('sh', ['-c', 'mkdir parts && mv grades parts/1 && git checkout -q .'], {
+          cwd: runner,
+        });
+        await runJob(workflow, 'merge', { cwd: runner, input });
+      }
+      // Both are two days late, one of them after its extension, and the budget pays for one.
+      const totals = await run('git', ['show', 'HEAD:grades/totals.csv'], {
+        cwd: tempPath('origin'),
       });
-      await runJob(workflow, 'merge', { cwd: runner, input });
-    }
-    // Both are two days late, one of them after its extension, and the budget pays for one.
-    const totals = await run('git', ['show', 'HEAD:grades/totals.csv'], {
-      cwd: tempPath('origin'),
-    });
-    expect(totals).toContain('ada,,100,80,180,200,2,0');
-  });
+      expect(totals).toContain('ada,,100,80,180,200,2,0');
+    },
+  );
 
   test('github-tla.yml checks a specification', async () => {
     const module = [

@@ -6,7 +6,7 @@ import { findCluster, listClusters, stopDaemon } from '../../cli/servers/daemons
 import { SYLLABUS } from '../../grader/lab/syllabus.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { findTool } from '../../grader/servers/network/namespaces.ts';
-import { LONG, lab, run, temporaryFolder } from './shell.ts';
+import { DEEP, LONG, lab, run, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const runLab = (args: string, exitCode = 0) => lab(args, { cwd: folder(), exitCode });
@@ -23,7 +23,7 @@ const lastStepOf = (slug: string) =>
 
 test.skipIf(!findTool('redis-cli'))(
   'a store with only the steps of its track outlives its leader',
-  LONG,
+  DEEP,
   async () => {
     onTestFinished(
       async () =>

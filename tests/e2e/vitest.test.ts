@@ -51,7 +51,7 @@ function runVitest(slug: string, pattern = '.') {
   };
 }
 
-describe('labAsTests', { tags: ['long'], timeout: 600_000 }, () => {
+describe('labAsTests', { tags: ['long', 'deep'], timeout: 600_000 }, () => {
   test('skips a lab that is not started, and says how to start it', () => {
     expect(runVitest('kv-server')).toMatchObject({
       exitCode: 0,

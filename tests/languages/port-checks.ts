@@ -17,7 +17,7 @@ interface Choice {
 }
 
 const nameOf = ({ slug, language }: Port) => `${slug} in ${language}`;
-const labOf = async ({ slug, language }: Port) => labIn(language, await loadLab(slug));
+export const labOf = async ({ slug, language }: Port) => labIn(language, await loadLab(slug));
 
 export async function expectReferencePasses(port: Port, { ids, seeds }: Choice = {}) {
   const allIds = scenariosOf(await labOf(port)).map(({ id }) => id);

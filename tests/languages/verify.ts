@@ -15,7 +15,7 @@ import { ROOT } from '../../grader/os/paths.ts';
 import { buildModule, readModule } from '../../grader/submission/foreign.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { breaksRule, gradeAndExpect, report } from './expectations.ts';
-import { expectReferencePasses } from './port-checks.ts';
+import { expectReferencePasses, labOf } from './port-checks.ts';
 import { PORTS, type Port, referencesOf } from './ports.ts';
 import {
   etcdRaft,
@@ -63,8 +63,13 @@ const MYPY = `mypy --strict --no-error-summary --python-version 3.14 --cache-dir
 const PYTHON_EXAMPLE = 'solutions/raft/line-protocol/election.py';
 
 const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
+  /** The gate has time for the first scenario of each part. */
   async references() {
-    for (const port of PORTS) await expectReferencePasses(port, { seeds: { count: 1 } });
+    for (const port of PORTS) {
+      const { parts } = await labOf(port);
+      const ids = parts.flatMap(({ scenarios }) => scenarios[0]?.id ?? []).join('|');
+      await expectReferencePasses(port, { ids, seeds: { count: 1 } });
+    }
   },
   async mit() {
     await gradeAndExpect('6.5840', await loadGoModule(mitExample()), {
