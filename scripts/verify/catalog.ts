@@ -109,7 +109,7 @@ export const GROUPS: readonly Group[] = [
     ],
     [
       'browsers',
-      'the site, lab open and the pages work in Firefox and WebKitGTK',
+      'the site, lab open and the pages pass their deep tests, also in Firefox and WebKitGTK',
       deepTests(['browser']),
     ],
     [

@@ -10,17 +10,17 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { overlapsIn } from '../../grader/testing/overlaps.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 const SCROLL_POSITIONS = 4;
 
-describe.skipIf(CHROMIUM === undefined)(`labels${skipSuffix}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`labels${skipSuffix}`, DEEP, () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launch();
-  }, LONG.timeout);
+  }, DEEP.timeout);
   afterAll(() => browser?.close());
 
   test('the check finds an overlap, but not one that is scrolled out of sight', async () => {

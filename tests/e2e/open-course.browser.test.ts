@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, lab, temporaryFolder } from './shell.ts';
 
 const root = temporaryFolder();
 const run = (args: string, exitCode = 0) => lab(args, { cwd: root(), exitCode });
@@ -39,7 +39,7 @@ async function solve(slug: string): Promise<void> {
 }
 
 // Order matters: each test depends on the state that the previous one leaves.
-describe.skipIf(CHROMIUM === undefined)(`lab open in a class${skipSuffix}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`lab open in a class${skipSuffix}`, DEEP, () => {
   let server: Awaited<ReturnType<typeof startServer>>;
   let browser: Browser;
   let page: Page;
@@ -50,7 +50,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open in a class${skipSuffix}`, LONG
     [server, browser] = await Promise.all([startServer('raft-a'), launch()]);
     page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     page.setDefaultTimeout(200_000);
-  }, LONG.timeout);
+  }, DEEP.timeout);
 
   afterAll(() => Promise.all([server?.stop(), browser?.close()]));
 

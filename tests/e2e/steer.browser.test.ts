@@ -11,7 +11,7 @@ import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { cutTextsIn, overlapsIn } from '../../grader/testing/overlaps.ts';
 import { FIGURE_8 } from '../../grader/testing/steering.ts';
-import { LONG, temporaryFolder } from './shell.ts';
+import { DEEP, temporaryFolder } from './shell.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 const GOAL_TEXTS: Readonly<Record<string, string>> = {
@@ -34,7 +34,7 @@ function startServer() {
 }
 
 // Order matters: each test depends on the state that the previous one leaves.
-describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LONG, () => {
+describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, DEEP, () => {
   let server: ReturnType<typeof startServer>;
   let browser: Browser;
   let page: Page;
@@ -50,7 +50,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     page = await browser.newPage({ viewport: { width: 1400, height: 860 } });
     page.setDefaultTimeout(60_000);
     page.on('pageerror', (error) => errors.push(error.message));
-  }, LONG.timeout);
+  }, DEEP.timeout);
 
   afterAll(async () => {
     server?.kill();

@@ -80,4 +80,4 @@ function expectAgreement(firstSeed: number, endSeed: number): void {
 
 it('agrees with the full search on generated specifications', () => expectAgreement(0, 12));
 
-it('agrees with it on more of them', { tags: ['long'] }, () => expectAgreement(12, 150));
+it('agrees with it on more of them', { tags: ['long', 'deep'] }, () => expectAgreement(12, 150));
