@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('crdt', { isCostly: true });
+await contract('crdt', { isSampled: true });

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('leaderless-kv', { isCostly: true });
+await contract('leaderless-kv', { isSampled: true });

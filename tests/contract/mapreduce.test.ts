@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('mapreduce', { isCostly: true });
+await contract('mapreduce', { isSampled: true });

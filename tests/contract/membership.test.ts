@@ -10,7 +10,7 @@ import type { MembershipCluster } from '../../labs/membership/checks/types.ts';
 import membership from '../../labs/membership/lab.ts';
 import { contract } from './contract.ts';
 
-await contract('membership', { isCostly: true });
+await contract('membership', { isSampled: true });
 
 const lab = asSimulated(membership);
 

@@ -1,3 +1,3 @@
 import { contract } from './contract.ts';
 
-await contract('paxos', { isCostly: true });
+await contract('paxos', { isSampled: true });
