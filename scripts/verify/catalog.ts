@@ -1,7 +1,10 @@
 /** All deep checks, in groups: one for each lab, and a few for what the labs share. */
 
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
 import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { ROOT } from '../../grader/os/root.ts';
 import { PORTS } from '../../tests/languages/ports.ts';
 import type { Lane } from '../jobs/job.ts';
 import { type Check, commandCheck, npmRun, vitestRun } from './check.ts';
@@ -23,6 +26,13 @@ const deepTests = (projects: readonly string[], args: readonly string[] = []): s
   withoutSkips(vitestRun(projects, ['--tags-filter=deep', ...args].join(' ')));
 
 const contractFileOf = (slug: string) => `tests/contract/${slug}.test.ts`;
+
+/** The contract tests that no lab's own check runs. */
+const sharedContractFiles = () =>
+  readdirSync(join(ROOT, 'tests', 'contract'))
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => `tests/contract/${name}`)
+    .filter((file) => !course.some(({ slug }) => contractFileOf(slug) === file));
 
 export function checksOf(lab: Lab, entry: CatalogEntry): Check[] {
   if (isServerLab(lab)) return serverChecks(lab, entry);
@@ -94,10 +104,7 @@ export const GROUPS: readonly Group[] = [
     [
       'tests',
       'the deep contract tests that span several labs pass',
-      deepTests(
-        ['contract'],
-        course.map(({ slug }) => `--exclude=${contractFileOf(slug)}`),
-      ),
+      deepTests(['contract'], sharedContractFiles()),
     ],
   ]),
   groupOf('tools', () => [

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { DEEP, LONG, lab, run, temporaryFolder } from './shell.ts';
+import { LONG, lab, run, temporaryFolder } from './shell.ts';
 
 const exportFolder = temporaryFolder();
 
@@ -74,7 +74,7 @@ describe('an exported course', LONG, () => {
     expect(await lab(args, { cwd: exportFolder(), exitCode: 2 })).toContain(expected);
   });
 
-  test('takes another lab in mid-term, and keeps work and edits', DEEP, async () => {
+  test('takes another lab in mid-term, and keeps work and edits', async () => {
     const [readme, handout, work] = ['README.md', 'labs/raft/README.md', 'work/kv-server/lock.ts'];
     for (const name of [readme, handout, work])
       writeFileSync(join(exportFolder(), name), '// mine');
