@@ -12,6 +12,7 @@ import { replay } from '../../grader/grading/replay.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
+import { firstScenarioOfEachPart } from '../../grader/testing/first-scenarios.ts';
 import { type StateDiagram, shapesOf } from '../../grader/trace/state-diagram.ts';
 import { DEEP, LONG } from './options.ts';
 
@@ -39,7 +40,7 @@ describe.each(labs)('$slug', (lab) => {
   if (lab.stateDiagram !== undefined) {
     test('the state diagram follows the first scenario of each part', options, async () => {
       const rowCounts: number[] = [];
-      for (const { id } of lab.parts.flatMap((part) => part.scenarios.slice(0, 1))) {
+      for (const { id } of firstScenarioOfEachPart(lab.parts)) {
         const { trace, nodes } = await replay({ ...reference, scenario: id, seed: 1 });
         const diagram = lab.stateDiagram?.();
         diagram?.begin?.(nodes);

@@ -14,6 +14,7 @@ import { loadProgram } from '../../grader/languages/process/node.ts';
 import { ROOT } from '../../grader/os/paths.ts';
 import { buildModule, readModule } from '../../grader/submission/foreign.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
+import { firstScenarioOfEachPart } from '../../grader/testing/first-scenarios.ts';
 import { breaksRule, gradeAndExpect, report } from './expectations.ts';
 import { expectReferencePasses, labOf } from './port-checks.ts';
 import { PORTS, type Port, referencesOf } from './ports.ts';
@@ -67,7 +68,9 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   async references() {
     for (const port of PORTS) {
       const { parts } = await labOf(port);
-      const ids = parts.flatMap(({ scenarios }) => scenarios[0]?.id ?? []).join('|');
+      const ids = firstScenarioOfEachPart(parts)
+        .map(({ id }) => id)
+        .join('|');
       await expectReferencePasses(port, { ids, seeds: { count: 1 } });
     }
   },
